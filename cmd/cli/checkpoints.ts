@@ -10,6 +10,10 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
   if (deletedName !== undefined && line.text('as') !== undefined) {
     throw new OptionError('--delete: cannot be used together with --as');
   }
+  const restartPods = line.boolean('restart-pods') ?? false;
+  if (deletedName !== undefined && restartPods) {
+    throw new OptionError('--delete: cannot be used together with --restart-pods');
+  }
   // It selects the same cluster as a rollback does, and it can replace a checkpoint.
   const selected = await selectAndConfirm(line, session, 'checkpoint');
   const { cluster } = selected;
@@ -17,7 +21,7 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
     await cluster.deleteCheckpoint(deletedName);
     return session.print(`Deleted the checkpoint "${deletedName}" of ${clusterTitle(selected)}.`);
   }
-  await cluster.checkpoint(name);
+  await cluster.checkpoint(name, { restartPods });
   const flag = name === defaultCheckpoint ? '' : ` --to=${name}`;
   session.print(
     `Took a checkpoint of ${clusterTitle(selected)}. Run "coxswain rollback${flag}" to return to this state.`,

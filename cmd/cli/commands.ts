@@ -139,6 +139,11 @@ export const commands = {
     ...byName,
     flags: [
       ...selection,
+      {
+        name: 'restart-pods',
+        description:
+          'Start your pods again now and at each rollback, except those with the label coxswain.io/keep-running=true.',
+      },
       { name: 'as', value: 'CHECKPOINT', description: 'Name the checkpoint. Default: default.' },
       { name: 'delete', value: 'CHECKPOINT', description: 'Delete this checkpoint instead of taking one.' },
     ],
@@ -146,7 +151,8 @@ export const commands = {
   rollback: {
     group: clusters,
     summary: 'Return a running cluster to a checkpoint',
-    details: 'Nodes and unchanged pods keep running. Run the command again to finish an interrupted rollback.',
+    details:
+      'The nodes keep running. So do unchanged pods, unless the checkpoint has --restart-pods. Run the command again to finish an interrupted rollback.',
     ...byName,
     flags: [...selection, { name: 'to', value: 'CHECKPOINT', description: 'Select the checkpoint. Default: default.' }],
   },

@@ -9,7 +9,12 @@ import { readLibraryBuild } from './builder/library-options.ts';
 import { ClusterError } from './contracts/cluster-error.ts';
 import type { Cluster, StopOptions } from './contracts/node.ts';
 import { Progress } from './contracts/progress.ts';
-import type { BuildImageOptions, ClusterState } from './contracts/workload-cluster.ts';
+import {
+  type BuildImageOptions,
+  type ClusterState,
+  requireSnapshotOptions,
+  type SnapshotOptions,
+} from './contracts/workload-cluster.ts';
 import { builtInKubectl } from './host/built-in-kubectl.ts';
 import { readConnection } from './host/connection.ts';
 import { rewordForLibrary } from './library-errors.ts';
@@ -69,10 +74,11 @@ class ClusterOperations {
     }
   }
 
-  async snapshot(): Promise<ClusterState> {
+  async snapshot(options: SnapshotOptions = {}): Promise<ClusterState> {
+    requireSnapshotOptions(options);
     // Several processes can use the cluster of one state directory.
     const name = `snapshot-${randomBytes(6).toString('hex')}`;
-    await this.#runInOrder((cluster) => cluster.checkpoint(name));
+    await this.#runInOrder((cluster) => cluster.checkpoint(name, options));
     return { name };
   }
 
@@ -142,7 +148,7 @@ export async function createHandle(running: RemovableCluster, host: ClusterHost)
     kubeconfigFile,
     nodes: running.nodes,
     machines: running.nodes,
-    snapshot: () => operations.snapshot(),
+    snapshot: (options) => operations.snapshot(options),
     restore: (state) => operations.restore(state),
     reset: () => operations.reset(),
     record: (file, options) => recordCluster({ kubeconfig }, file, options),

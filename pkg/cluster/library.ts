@@ -3,7 +3,12 @@ export { formatDiagnosis, type Diagnosis, type Finding } from '../diagnosis/clie
 export { diagnose, diagnoseOnFailure, type DiagnoseOptions } from '../recording/diagnose-on-failure.ts';
 export { recordOnFailure, type FailureOptions, type RecordOptions } from '../recording/record-on-failure.ts';
 export type { ClusterHandle } from '../recording/cluster-handle.ts';
-export type { BuildImageOptions, ClusterState, WorkloadCluster } from './contracts/workload-cluster.ts';
+export type {
+  BuildImageOptions,
+  ClusterState,
+  SnapshotOptions,
+  WorkloadCluster,
+} from './contracts/workload-cluster.ts';
 export {
   ClusterError,
   type ClusterErrorCode,

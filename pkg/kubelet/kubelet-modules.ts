@@ -54,11 +54,13 @@ import { PodVolumes } from './volumes/pod-volumes.ts';
 import { ApiSession, type ApiSessionDeps } from './work/api-session.ts';
 import { Housekeeping } from './work/housekeeping.ts';
 import type { KubeletDeps } from './work/kubelet-deps.ts';
+import { KubeletRollback } from './work/kubelet-rollback.ts';
 import { NodeGuard } from './work/node-guard.ts';
 import { nodeView } from './work/node-view.ts';
 import { PodTriggers } from './work/pod-triggers.ts';
 import { PodRecords } from './work/pod-records.ts';
 import { PodWorkers } from './work/pod-workers.ts';
+import { StartRetries } from './work/start-retries.ts';
 
 /**
  * The minimum number of parallel runtime calls: one can wait for I/O while another uses the CPU. More than one per CPU
@@ -249,6 +251,7 @@ interface WithFiles extends WithGrants {
   readonly csi: CsiVolumes;
   readonly certificates: CertificateSources;
   readonly volumes: PodVolumes;
+  readonly claimDirectories: ClaimDirectories;
 }
 
 function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
@@ -322,12 +325,14 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
       certificates.podCertificates?.forgetPod(uid);
     },
   });
-  return { ...below, images, imageCollector, imageVolumes, csiDrivers, csi, certificates, volumes };
+  const claimDirectories = new ClaimDirectories(deps.logger);
+  return { ...below, images, imageCollector, imageVolumes, csiDrivers, csi, certificates, volumes, claimDirectories };
 }
 
 /** The pod workers. Triggers are delivered from this point on. */
 interface WithWorkers extends WithFiles {
   readonly runtime: PodRuntime;
+  readonly startRetries: StartRetries;
   readonly workers: PodWorkers;
 }
 
@@ -337,11 +342,13 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
   const { version } = settings.features;
   const killer = new ContainerKiller({ ...deps, version, events: below.events, stopping: stopping.signal });
   const runtime = makeRuntime(deps, below, killer);
+  const startRetries = new StartRetries({ ...deps, ...below });
   const workers = new PodWorkers({
     ...deps,
     ...below,
     runtime,
     killer,
+    startRetries,
     abilities: {
       enforcesLimits: settings.cgroupsPerQos,
       mappedIds: deps.mappedIds,
@@ -359,7 +366,7 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     }),
   });
   triggers.connect(workers);
-  return { ...below, runtime, workers };
+  return { ...below, runtime, startRetries, workers };
 }
 
 function savedAtMs(rootDir: string): number | undefined {
@@ -429,6 +436,7 @@ function readOrEmpty(file: string): string {
 export interface KubeletParts extends WithWorkers {
   /** Undefined for a node that runs static pods only. */
   readonly session: ApiSession | undefined;
+  readonly rollback: KubeletRollback | undefined;
   readonly guard: NodeGuard;
   readonly allocationFiles: AllocationFiles;
   readonly housekeeping: Housekeeping;
@@ -438,6 +446,7 @@ function makeTop(deps: KubeletDeps, below: WithWorkers): KubeletParts {
   const { connect, identity, rootDir } = deps;
   const { agent, manifests, workers, allocations, imageCollector } = below;
   const session = connect === undefined ? undefined : makeSession(deps, below, connect);
+  const rollback = session && new KubeletRollback({ ...deps, ...below, session, nodeName: identity.name });
   const guard = new NodeGuard({
     ...deps,
     ...below,
@@ -458,11 +467,11 @@ function makeTop(deps: KubeletDeps, below: WithWorkers): KubeletParts {
     complete: () => areAllPodsKnown(below),
     images: imageCollector,
   });
-  return { ...below, session, guard, allocationFiles, housekeeping };
+  return { ...below, session, rollback, guard, allocationFiles, housekeeping };
 }
 
 function makeSession(deps: KubeletDeps, below: WithWorkers, connect: ApiSessionDeps['connect']): ApiSession {
-  const { identity, settings, logger, rootDir } = deps;
+  const { identity, settings, rootDir } = deps;
   const { devices, csiDrivers } = below;
   const plugins = { CSIPlugin: csiDrivers, ...devices.handlers };
   return new ApiSession({
@@ -472,7 +481,6 @@ function makeSession(deps: KubeletDeps, below: WithWorkers, connect: ApiSessionD
     nodeName: identity.name,
     hostname: identity.hostname,
     leaseSeconds: settings.leaseSeconds,
-    claimDirectories: new ClaimDirectories(logger),
     alongside: (client) => [
       new PluginRegistry(path.join(rootDir, 'plugins_registry'), plugins, deps),
       ...below.certificates.services(client),

@@ -18,6 +18,7 @@ import { RequestAuth } from './server/request-auth.ts';
 import { servingCertificateLeft } from './contracts/instruments.ts';
 import { selfSignedPair, type ServingPair } from './server/serving-certificate.ts';
 import { CpuRates, resourceMetrics, scrapeError, statsSummary } from './server/stats-summary.ts';
+import { rollbackServer } from './work/rollback-server.ts';
 
 export interface ServerPaths extends ServiceDependencies {
   readonly certDir: string;
@@ -25,7 +26,8 @@ export interface ServerPaths extends ServiceDependencies {
 }
 
 /**
- * Returns the kubelet's servers: the API on 10250, the local health check on 10248, and the read-only port if enabled.
+ * Returns the kubelet's servers: the API on 10250, the local health check on 10248, the read-only port if enabled,
+ * and the socket for rollbacks.
  */
 export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Promise<readonly Runnable[]> {
   const { settings, identity, cri } = kubelet.deps;
@@ -53,6 +55,8 @@ export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Pro
       }),
     );
   }
+  const { rollback } = kubelet.parts;
+  if (rollback !== undefined) services.push(rollbackServer(kubelet.deps.rootDir, rollback));
   return services;
 }
 

@@ -80,6 +80,8 @@ export interface AgentMethods {
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
   checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
+  /** It has its own name, because `checkpoint` of release 2.4.0 ignores an action that it does not know. */
+  checkpointAndRestartPods(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   build(params: BuildRequest): Promise<BuiltImage>;
   openBuildEngine(params: { readonly cacheBytesMax: number }): Promise<unknown>;
   remove(params: { readonly file: string }): Promise<void>;
@@ -216,9 +218,12 @@ export class DockerBackend implements ClusterBackend {
   }
 
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {
-    await this.#call(await this.#running(), 'checkpoint', { action, name }).catch((err: unknown) => {
+    const restartsPods = action === 'take and restart pods';
+    const method = restartsPods ? 'checkpointAndRestartPods' : 'checkpoint';
+    await this.#call(await this.#running(), method, { action, name }).catch((err: unknown) => {
       if (!isOlderAgent(err)) throw err;
-      throw new ClusterError('not-up', 'the cluster runs a release without checkpoints', 'run "coxswain upgrade"');
+      const feature = restartsPods ? 'checkpoints that restart pods' : 'checkpoints';
+      throw new ClusterError('not-up', `the cluster runs a release without ${feature}`, 'run "coxswain upgrade"');
     });
   }
 

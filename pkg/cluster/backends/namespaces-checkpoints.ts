@@ -1,8 +1,9 @@
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { AgentClient } from '../checkpoint/agent/agent-client.ts';
+import { adaptOlderAgent, isOlderAgent } from '../checkpoint/agent/older-agent.ts';
 import { agentSocket } from '../checkpoint/agent/protocol.ts';
-import type { CheckpointAction, ClusterAgents } from '../checkpoint/contracts.ts';
+import type { CheckpointAction, ClusterAgents, NodeCalls } from '../checkpoint/contracts.ts';
 import { rollBack } from '../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../checkpoint/take-checkpoint.ts';
 import { controlSocket } from '../config/quick-node.ts';
@@ -57,9 +58,13 @@ async function withAgents(
   const clients = new Map<NamespaceNode, AgentClient>();
   try {
     await finishAll(nodes.map(async (node) => clients.set(node, await openSession(node))));
+    const nodeCalls = new Map<string, NodeCalls>();
+    for (const [node, { node: calls }] of clients) {
+      nodeCalls.set(hostnameOfNode(node), (await isOlderAgent(calls)) ? adaptOlderAgent(calls) : calls);
+    }
     await use({
       objects: must(nodes[0] && clients.get(nodes[0]), 'a running cluster has a node').objects,
-      nodes: new Map([...clients].map(([node, client]) => [hostnameOfNode(node), client.node])),
+      nodes: nodeCalls,
     });
   } finally {
     for (const client of clients.values()) client.close();
@@ -72,15 +77,19 @@ export function runCheckpointAction(
   name: string,
   progress: Progress,
 ): Promise<void> {
+  const options = { clock: new SystemClock(), note: (text: string) => progress.note(text) };
   switch (action) {
     case 'take':
+    case 'take and restart pods':
       return progress.loggedPhase('checkpoint taken', (detail) => {
         detail('copying objects and volumes');
-        return withAgents(nodes, (agents) => takeCheckpoint(agents, name));
+        return withAgents(nodes, (agents) =>
+          takeCheckpoint(agents, name, { ...options, progress: detail, restartPods: action !== 'take' }),
+        );
       });
     case 'roll back':
       return progress.loggedPhase('rolled back', (detail) =>
-        withAgents(nodes, (agents) => rollBack(agents, name, { clock: new SystemClock(), progress: detail })),
+        withAgents(nodes, (agents) => rollBack(agents, name, { ...options, progress: detail })),
       );
     case 'delete':
       return progress.loggedPhase('checkpoint deleted', () =>

@@ -1,6 +1,8 @@
 /** The calls from the command that takes a checkpoint or rolls back, to the agents on the nodes. All values are JSON. */
 import { OptionError } from '../../base/option-error.ts';
+import type { KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import type { SnapshotOptions } from '../contracts/workload-cluster.ts';
 
 /** The checkpoint that the commands use unless the user names another. */
 export const defaultCheckpoint = 'default';
@@ -8,7 +10,7 @@ export const defaultCheckpoint = 'default';
 /** TCP ports by the UID of their pod. */
 export type PodPorts = Readonly<Record<string, readonly number[]>>;
 
-export interface CheckpointSummary {
+export interface CheckpointSummary extends SnapshotOptions {
   /** Names the copies of the volumes on each node. Without it, the checkpoint has only objects. */
   readonly volumesId?: string | undefined;
   /** The names of the cluster's nodes, sorted. */
@@ -33,6 +35,10 @@ export interface NodeInspection {
   readonly presentPods: readonly string[];
   /** Those of them that have a running container. */
   readonly runningPods: readonly string[];
+  /** The UIDs of pods by the IDs of their running containers. Release 2.4.0 does not report them. */
+  readonly runningContainers?: Readonly<Record<string, string | undefined>>;
+  /** Whether the kubelet holds the starts. Upstream's cannot, nor can that of release 2.4.0. */
+  readonly isHeld?: boolean;
   /** The directories that differ from the checkpoint, including new and missing ones. */
   readonly changedVolumes: readonly string[];
 }
@@ -40,8 +46,17 @@ export interface NodeInspection {
 export interface PlanSummary {
   /** Whether an object other than an Event has to change, apart from the pods that will start again. */
   readonly hasChanges: boolean;
-  /** The UIDs of the pods that must end, including those that will start again. */
+  /** The UIDs of the pods that must end, including those that will be created again. */
   readonly podsToKill: readonly string[];
+  /** The UIDs of the pods that will start again in their sandboxes, and that no earlier plan has named. */
+  readonly podsToClear?: readonly string[];
+}
+
+export interface StartSummary {
+  /** The UIDs of the pods that start again, and that were ready in the checkpoint. */
+  readonly awaitedPods: readonly string[];
+  /** The user's pods that keep running, as NAMESPACE/NAME. */
+  readonly keptPods: readonly string[];
 }
 
 /** What each node must show before a rollback returns. */
@@ -61,15 +76,19 @@ export interface NodeDelays {
   readonly isBehind: boolean;
 }
 
-/** The work on one node. When the session ends, the node resumes whatever it has paused. */
-export interface NodeCalls {
+/** The work on one node. The calls to a kubelet that takes no part in rollbacks do nothing. */
+export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying'> {
+  canHoldStarts(): Promise<boolean>;
+  /** Ends the session, and resumes whatever it has paused or held. An agent also calls it when its connection closes. */
+  end(): Promise<void>;
   /** Resolves with false if the node runs no kube-controller-manager. */
   stopControllers(): Promise<boolean>;
   pausePods(uids: readonly string[]): Promise<void>;
   /** Resumes the paused pods, and starts the stopped controllers. */
   resume(): Promise<void>;
   listeningPorts(): Promise<PodPorts>;
-  copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<void>;
+  /** Resolves with the directories that it has left out because they are the host's, or in release 2.4.0 with nothing. */
+  copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<readonly string[] | undefined>;
   syncVolumes(volumesId: string): Promise<void>;
   removeCopiesExcept(volumesIds: readonly string[]): Promise<void>;
   /** Changes nothing. Rejects if the node lacks its part of the checkpoint. */
@@ -97,8 +116,8 @@ export interface ObjectCalls {
   plan(inspections: readonly NodeInspection[]): Promise<PlanSummary>;
   /** Writes the changes of the last plan, but leaves out the pods that have to start. */
   applyPlan(): Promise<void>;
-  /** Creates the pods that `applyPlan` has left out. */
-  startPods(): Promise<void>;
+  /** Creates the pods that `applyPlan` has left out. Release 2.4.0 returns no summary. */
+  startPods(): Promise<StartSummary | undefined>;
   /** Names what was ready in the checkpoint and is not ready now, such as "pod default/web". */
   listNotReady(): Promise<readonly string[]>;
   nodeExpectations(): Promise<NodeExpectations>;
@@ -112,7 +131,7 @@ export interface ClusterAgents {
   readonly nodes: ReadonlyMap<string, NodeCalls>;
 }
 
-export type CheckpointAction = 'take' | 'roll back' | 'delete';
+export type CheckpointAction = 'take' | 'take and restart pods' | 'roll back' | 'delete';
 
 /** The name becomes a file name. */
 export function requireCheckpointName(name: string): void {
@@ -125,4 +144,12 @@ export function requireCheckpointName(name: string): void {
 /** Returns the error for a rollback that has not begun. */
 export function cannotRollBack(reason: string, fix = 'take a new checkpoint, or run "coxswain reset"'): ClusterError {
   return new ClusterError('not-up', `cannot roll back, because ${reason}`, fix);
+}
+
+export function cannotRestartPods(node: string): ClusterError {
+  return new ClusterError(
+    'not-up',
+    `cannot restart the pods of ${node}: its kubelet is stopped, is upstream's, or is older than release 2.5.0`,
+    'run "coxswain start" or "coxswain upgrade", or take a checkpoint that does not restart pods',
+  );
 }

@@ -15,14 +15,14 @@ import { deleteCheckpoint, takeCheckpoint } from './take-checkpoint.ts';
 
 const volumePath = '/var/lib/coxswain/volumes/pvc-1';
 const ready = [{ type: 'Ready', status: 'True' }];
-const container = { name: 'main', restartCount: 1 };
+const container = { name: 'main', restartCount: 1, containerID: 'containerd://first' };
 const running = { phase: 'Running', conditions: ready, podIPs: [{ ip: '10.0.0.1' }], containerStatuses: [container] };
 const volumes = [
   { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
   { name: 'config', configMap: { name: 'config' } },
   { name: 'token', projected: { sources: [{ secret: { name: 'token' } }] } },
 ];
-const podSpec = { nodeName: 'node', volumes };
+const podSpec = { nodeName: 'node', containers: [{ name: 'main' }], volumes };
 const webReference = { kind: 'Pod', uid: 'web' };
 const deletionTimestamp = '2027-01-01T00:00:00Z';
 
@@ -34,6 +34,7 @@ let calls: string[];
 let changedVolumes: string[];
 let expectations: NodeExpectations;
 let discovered: string[];
+let notes: string[];
 let node: NodeCalls;
 
 /** `id` is NAMESPACE/NAME or NAME. The UID is the name, unless `fields` has one. Null deletes the object. */
@@ -62,13 +63,21 @@ function recordingNode(): NodeCalls {
     pausePods: async (uids) => note('pause', uids),
     resume: async () => note('resume'),
     listeningPorts: async () => ({ web: [80, 9999] }),
-    copyVolumes: async (_, directories) => note(`copy ${directories[0]?.path} on ${directories[0]?.node}`),
+    canHoldStarts: async () => true,
+    holdStarts: async () => note('hold'),
+    clearPods: async (uids) => note('clear', uids),
+    releaseStarts: async (uids) => note(['release', ...uids].join(' ')),
+    end: async () => note('end'),
+    async copyVolumes(_, directories) {
+      note(`copy ${directories[0]?.path} on ${directories[0]?.node}`);
+      return [];
+    },
     syncVolumes: async () => note('sync'),
     removeCopiesExcept: async (ids) => note(`keep ${ids.length} copies`),
     async inspect() {
-      const pods = objectsIn<Pod>(await store.read(), 'pods/shop/');
+      const pods = objectsIn<Pod>(await store.read(), 'pods/').filter(({ spec }) => spec.nodeName !== undefined);
       const uids = pods.map(({ metadata }) => String(metadata.uid));
-      return { node: 'node', presentPods: uids, runningPods: uids, changedVolumes };
+      return { node: 'node', presentPods: uids, runningPods: uids, isHeld: true, changedVolumes };
     },
     killPods: async (uids) => note('kill', uids),
     waitForRemoval: async (uids) => note('wait for', uids),
@@ -88,15 +97,22 @@ function agents(nodeName = 'node'): ClusterAgents {
   return { objects: new ObjectSession({ store, checkpoints, client, clock }), nodes: new Map([[nodeName, node]]) };
 }
 
+const take = (restartPods = false) =>
+  takeCheckpoint(agents(), 'clean', { clock, progress() {}, note() {}, restartPods });
+
 async function checkpoint() {
-  await takeCheckpoint(agents(), 'clean');
+  await take();
   calls = [];
 }
 
 /** Starts a rollback, and returns a function that lets time pass and then tells how far it has come. */
 function startRollback(nodeName?: string) {
   let status = '';
-  rollBack(agents(nodeName), 'clean', { clock, progress: (detail) => (status = detail) }).then(
+  rollBack(agents(nodeName), 'clean', {
+    clock,
+    progress: (detail) => (status = detail),
+    note: (text) => notes.push(text),
+  }).then(
     () => (status = 'done'),
     (err: Error) => (status = err.message),
   );
@@ -126,6 +142,7 @@ beforeEach(async () => {
   calls = [];
   changedVolumes = [];
   discovered = [];
+  notes = [];
   node = recordingNode();
   const write = store.write.bind(store);
   store.write = (changes) => {
@@ -146,15 +163,15 @@ beforeEach(async () => {
 
 describe('a checkpoint', () => {
   test('copies the volumes while their pods are paused, and replaces its namesake', async () => {
-    await takeCheckpoint(agents(), 'clean');
+    await take();
     expect(calls).toEqual(['pause web', `copy ${volumePath} on node`, 'resume', 'sync', 'keep 1 copies']);
   });
 
-  test('that fails resumes the pods, and keeps the earlier one', async () => {
+  test('that fails frees its space before it resumes the pods, and keeps the earlier one', async () => {
     const ids = await checkpoints.listVolumesIds();
     node.copyVolumes = () => Promise.reject(new Error('the disk is full'));
-    await expect(takeCheckpoint(agents(), 'clean')).rejects.toThrow('the disk is full');
-    expect(calls).toEqual(['pause web', 'resume', 'keep 1 copies']);
+    await expect(take()).rejects.toThrow('the disk is full');
+    expect(calls).toEqual(['pause web', 'keep 1 copies', 'resume', 'keep 1 copies']);
     expect(await checkpoints.listVolumesIds()).toEqual(ids);
   });
 
@@ -168,7 +185,8 @@ describe('a checkpoint', () => {
 describe('objects', () => {
   test('are not written if they have not changed', async () => {
     expect(await runRollback()).toBe('done');
-    expect(calls).toEqual(['stop controllers', 'resume']);
+    expect(calls).toEqual(['stop controllers', 'hold', 'release', 'resume', 'end']);
+    expect(notes).toEqual(['These pods keep running, with their memory: shop/web']);
   });
 
   test('are deleted before their namespace, and custom resources first', async () => {
@@ -260,12 +278,14 @@ describe('a pod', () => {
     await runRollback();
     expect(calls).toEqual([
       'stop controllers',
+      'hold',
       'kill web',
       'put pods/shop/web',
       'delete pods/shop/web',
       'wait for web',
       `restore ${volumePath}`,
       'put pods/shop/web',
+      'release web',
       'resume',
     ]);
   });
@@ -276,7 +296,7 @@ describe('a pod', () => {
     ['has another spec', { spec: { ...podSpec, activeDeadlineSeconds: 5 } }],
     ['has failed', { status: { ...running, phase: 'Failed' } }],
     ['is no longer ready', { status: { ...running, conditions: [] } }],
-    ['has restarted', { status: { ...running, containerStatuses: [{ ...container, restartCount: 2 }] } }],
+    ['has a later container', { status: { ...running, containerStatuses: [{ ...container, containerID: 'later' }] } }],
   ])('that %s starts again', async (_, fields) => {
     setWeb(fields);
     expect(await runRollback()).toBe('waiting for pod shop/web (ContainerCreating)');
@@ -284,7 +304,7 @@ describe('a pod', () => {
     expect(metadata.uid).toBe('web');
     expect(metadata.deletionTimestamp).toBeUndefined();
     expect(spec).toEqual(podSpec);
-    expect(status).toMatchObject({ phase: 'Pending', conditions: [], containerStatuses: [container] });
+    expect(status).toMatchObject({ phase: 'Pending', conditions: [], containerStatuses: [{ restartCount: 1 }] });
   });
 
   test('is killed if it is starting without an object, and starts again if it has no containers', async () => {
@@ -292,6 +312,21 @@ describe('a pod', () => {
     jest.spyOn(node, 'inspect').mockResolvedValueOnce(inspection);
     await runRollback();
     expect(calls).toContain('kill web deleted');
+  });
+
+  test('starts again if the node has a container that its status does not show yet', async () => {
+    const inspection = { node: 'node', presentPods: ['web'], runningPods: ['web'], changedVolumes };
+    jest.spyOn(node, 'inspect').mockResolvedValueOnce({ ...inspection, runningContainers: { later: 'web' } });
+    await runRollback();
+    expect(calls).toContain('kill web');
+  });
+
+  test('that mounts a part of a changed volume as a hostPath starts again', async () => {
+    setWeb({ spec: { ...podSpec, volumes: [{ name: 'data', hostPath: { path: `${volumePath}/tables` } }] } });
+    await checkpoint();
+    changedVolumes = [volumePath];
+    await runRollback();
+    expect(calls).toContain('kill web');
   });
 
   test('that keeps running gets its labels back, and its endpoints have its present address', async () => {
@@ -316,12 +351,124 @@ describe('a pod', () => {
   });
 
   test('that is pending cannot take the place of one that starts again', async () => {
-    set('pods', 'shop/pending', { spec: {}, status: { phase: 'Pending' } });
+    set('pods', 'shop/pending', { spec: { containers: [] }, status: { phase: 'Pending' } });
     await checkpoint();
     changedVolumes = [volumePath];
     await runRollback();
     expect(writes()).toContain('delete pods/shop/pending');
     expect(writes().slice(-2)).toEqual(['put pods/shop/web', 'put pods/shop/pending']);
+  });
+});
+
+describe('a checkpoint that restarts pods', () => {
+  const keep = (value: string) => ({ metadata: { labels: { 'coxswain.io/keep-running': value } } });
+
+  async function restartingCheckpoint() {
+    await checkpoint();
+    await checkpoints.save('clean', { ...(await checkpoints.load('clean')), restartPods: true });
+  }
+
+  test('ends with a restart, and waits for it', async () => {
+    const taken = take(true);
+    await new Promise(setImmediate);
+    await clock.advanceAsync(500);
+    expect(calls.slice(-2)).toEqual(['release web', 'resume']);
+    setWeb();
+    await clock.advanceAsync(500);
+    await taken;
+  });
+
+  test('is not taken if a kubelet cannot do that', async () => {
+    node.canHoldStarts = async () => false;
+    await expect(take(true)).rejects.toThrow('cannot restart the pods of node');
+    expect(calls).toEqual([]);
+  });
+
+  test('keeps the object and the address of a pod, and restores its restart count', async () => {
+    await restartingCheckpoint();
+    const podIPs = [{ ip: '10.0.0.2' }];
+    setWeb({ status: { ...running, podIPs, containerStatuses: [{ ...container, restartCount: 5 }] } });
+    changedVolumes = [volumePath];
+    await runRollback();
+    expect(calls.slice(1, -1)).toEqual([
+      'hold',
+      'kill web',
+      'clear web',
+      'put pods/shop/web',
+      `restore ${volumePath}`,
+      'release web',
+    ]);
+    const { status } = await get<Pod>('pods/shop/web');
+    expect(status).toMatchObject({ phase: 'Pending', podIPs, containerStatuses: [{ restartCount: 1 }] });
+  });
+
+  test.each<[string, JsonObject, JsonObject, boolean]>([
+    ['on the pod', {}, keep('true'), false],
+    ['on the namespace', keep('true'), {}, false],
+    ['that the pod overrides', keep('true'), keep('false'), true],
+  ])('follows a label %s', async (_, namespace, pod, restarts) => {
+    set('namespaces', 'shop', namespace);
+    setWeb(pod);
+    await restartingCheckpoint();
+    await runRollback();
+    expect(calls.includes('clear web')).toBe(restarts);
+  });
+
+  test("tells an add-on from a user's critical pod in kube-system", async () => {
+    for (const name of ['coxswain', 'operator']) {
+      const spec = { nodeName: 'node', priority: 2e9, containers: [{ command: [name] }] };
+      set('pods', `kube-system/${name}`, { spec, status: running });
+    }
+    await restartingCheckpoint();
+    await runRollback();
+    expect(
+      calls
+        .find((call) => call.startsWith('clear'))
+        ?.split(' ')
+        .sort(),
+    ).toEqual(['clear', 'operator', 'web']);
+  });
+
+  test('restarts a CSI driver after the removal of the pods that may need it', async () => {
+    setWeb({ spec: { ...podSpec, volumes: [{ hostPath: { path: '/var/lib/kubelet/plugins' } }] } });
+    await restartingCheckpoint();
+    set('pods', 'shop/new', { spec: podSpec });
+    await runRollback();
+    expect(calls.filter((call) => /^(kill|wait)/.test(call))).toEqual(['kill new', 'wait for new', 'kill web']);
+  });
+
+  test('gives a new sandbox to a pod that configures its network', async () => {
+    setWeb({ spec: { ...podSpec, initContainers: [{ securityContext: { capabilities: { add: ['NET_ADMIN'] } } }] } });
+    await restartingCheckpoint();
+    await runRollback();
+    expect(writes()).toContain('delete pods/shop/web');
+  });
+
+  test.each([false, true])('keeps an endpoint only if publishNotReadyAddresses is true (%s)', async (isPublished) => {
+    set('services/specs', 'shop/web', { spec: { publishNotReadyAddresses: isPublished } });
+    setSlice('10.0.0.1');
+    await restartingCheckpoint();
+    await runRollback();
+    expect((await get<EndpointSlice>('endpointslices/shop/web')).endpoints).toHaveLength(isPublished ? 1 : 0);
+  });
+
+  test('reports a pod that fails for good', async () => {
+    await restartingCheckpoint();
+    const advance = startRollback();
+    await advance();
+    setWeb({ status: { phase: 'Failed' } });
+    expect(await advance()).toBe('pod shop/web has failed after its restart');
+  });
+
+  test('skips the runs that a CronJob has missed', async () => {
+    clock = new VirtualClock(Date.parse('2027-01-01T00:12:00Z'));
+    const metadata = { creationTimestamp: '2027-01-01T00:01:00Z' };
+    set('cronjobs', 'shop/missed', { metadata, spec: { schedule: '*/5 * * * *' } });
+    set('cronjobs', 'shop/later', { metadata, spec: { schedule: '0 0 1 6 *' } });
+    await restartingCheckpoint();
+    await runRollback();
+    expect(await get('cronjobs/shop/missed')).toMatchObject({ status: { lastScheduleTime: '2027-01-01T00:10:00Z' } });
+    expect(writes()).not.toContain('put cronjobs/shop/later');
   });
 });
 
@@ -403,6 +550,7 @@ describe('a rollback changes nothing', () => {
     ['the control plane has been upgraded', () => setApiServer('second')],
     ['encryption configuration has changed', () => Object.assign(store, { fingerprint: 'other' })],
     ['kube-controller-manager is not running', () => jest.spyOn(node, 'stopControllers').mockResolvedValue(false)],
+    ['no API server', () => jest.spyOn(node, 'holdStarts').mockRejectedValue(new Error('no API server'))],
     ['a copy is missing', () => jest.spyOn(node, 'inspect').mockRejectedValue(new Error('a copy is missing'))],
   ])('and says "%s"', async (reason, change) => {
     change();

@@ -17,6 +17,8 @@ const behindMs = 5_000;
 export interface RollbackOptions {
   readonly clock: Clock;
   readonly progress: (detail: string) => void;
+  /** Prints a line for the user. */
+  readonly note: (text: string) => void;
 }
 
 /** Removes all differences from the checkpoint that it finds. Returns false if there were none but Events. */
@@ -24,12 +26,14 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
   const { objects } = agents;
   const volumes = await objects.listVolumes();
   const inspections = await onAllNodes(agents, (node) => node.inspect(checkpoint, volumes));
-  const { hasChanges, podsToKill } = await objects.plan(inspections);
+  const { hasChanges, podsToKill, podsToClear = [] } = await objects.plan(inspections);
+  const endingPods = [...podsToKill, ...podsToClear];
   // The kubelet would run preStop hooks and wait for grace periods, so the processes end before it learns anything.
-  await onAllNodes(agents, (node) => node.killPods(podsToKill));
+  await onAllNodes(agents, (node) => node.killPods(endingPods));
+  await onAllNodes(agents, (node) => node.clearPods(podsToClear));
   await objects.applyPlan();
   const hasChangedVolumes = inspections.some(({ changedVolumes }) => changedVolumes.length > 0);
-  if (!hasChanges && !hasChangedVolumes && podsToKill.length === 0) return false;
+  if (!hasChanges && !hasChangedVolumes && endingPods.length === 0) return false;
 
   const restored = onAllNodes(agents, async (node, name) => {
     await node.waitForRemoval(podsToKill);
@@ -40,19 +44,24 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
   return true;
 }
 
-async function restoreState(agents: ClusterAgents, checkpoint: CheckpointSummary, clock: Clock): Promise<void> {
-  try {
-    const stopped = await onAllNodes(agents, (node) => node.stopControllers());
-    if (!stopped.includes(true)) {
-      throw cannotRollBack('kube-controller-manager is not running', 'run "coxswain start", and roll back again');
-    }
-    for (let pass = 1; pass <= passesMax; pass++) {
-      if (!(await runPass(agents, checkpoint, clock))) break;
-    }
-    await agents.objects.startPods();
-  } finally {
-    await onAllNodes(agents, (node) => node.resume());
+/** Returns the names of the user's pods that keep running. */
+async function restoreState(
+  agents: ClusterAgents,
+  checkpoint: CheckpointSummary,
+  clock: Clock,
+): Promise<readonly string[]> {
+  const stopped = await onAllNodes(agents, (node) => node.stopControllers());
+  if (!stopped.includes(true)) {
+    throw cannotRollBack('kube-controller-manager is not running', 'run "coxswain start", and roll back again');
   }
+  await onAllNodes(agents, (node) => node.holdStarts());
+  for (let pass = 1; pass <= passesMax; pass++) {
+    if (!(await runPass(agents, checkpoint, clock))) break;
+  }
+  const { awaitedPods = [], keptPods = [] } = (await agents.objects.startPods()) ?? {};
+  await onAllNodes(agents, (node) => node.releaseStarts(awaitedPods));
+  await onAllNodes(agents, (node) => node.resume());
+  return keptPods;
 }
 
 interface Pending {
@@ -94,6 +103,11 @@ async function waitUntilReady(agents: ClusterAgents, { clock, progress }: Rollba
 export async function rollBack(agents: ClusterAgents, name: string, options: RollbackOptions): Promise<void> {
   const checkpoint = await agents.objects.select(name, [...agents.nodes.keys()].sort());
   options.progress('restoring objects and volumes');
-  await restoreState(agents, checkpoint, options.clock);
-  await waitUntilReady(agents, options);
+  try {
+    const keptPods = await restoreState(agents, checkpoint, options.clock);
+    if (keptPods.length > 0) options.note(`These pods keep running, with their memory: ${keptPods.join(', ')}`);
+    await waitUntilReady(agents, options);
+  } finally {
+    await onAllNodes(agents, (node) => node.end());
+  }
 }

@@ -5,6 +5,22 @@ export interface ClusterState {
   readonly name: string;
 }
 
+export interface SnapshotOptions {
+  /**
+   * Makes the snapshot, and each restore of it, start your pods again with new containers, logs and emptyDir volumes.
+   * The label `coxswain.io/keep-running=true` exempts a pod or a namespace. By default, unchanged pods keep running.
+   */
+  readonly restartPods?: boolean;
+}
+
+/** Rejects a misspelled option, with which tests would silently share their processes. */
+export function requireSnapshotOptions(options: SnapshotOptions): void {
+  const { restartPods = false, ...others } = options;
+  if (typeof options !== 'object' || typeof restartPods !== 'boolean' || Object.keys(others).length > 0) {
+    throw new TypeError(`snapshot() takes { restartPods: true } or nothing, not ${JSON.stringify(options)}`);
+  }
+}
+
 /** Relative paths are resolved against the working directory. */
 export interface BuildImageOptions {
   /** The name that pods use, such as `app:test`. */
@@ -24,7 +40,7 @@ export interface BuildImageOptions {
  * default StorageClass's volumes. `restore` and `reset` keep images, and resolve when what was ready is ready again.
  */
 export interface WorkloadCluster extends ClusterHandle<ClusterState> {
-  snapshot(): Promise<ClusterState>;
+  snapshot(options?: SnapshotOptions): Promise<ClusterState>;
   /**
    * Copies images to every node, as `coxswain image load` does. A source is the name of an image in the local container
    * engine, or the path of an archive or an OCI layout. An error names the source.

@@ -121,6 +121,7 @@ function methodsOf(
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
     checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
+    checkpointAndRestartPods: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),
     openBuildEngine: async ({ cacheBytesMax }) =>
       (await cluster.open()).openBuildEngine?.(cacheBytesMax, host.progress),

@@ -10,6 +10,7 @@ import { Progress } from '../contracts/progress.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, StopOptions } from '../contracts/node.ts';
+import type { SnapshotOptions } from '../contracts/workload-cluster.ts';
 import { freePort } from '../host/free-port.ts';
 import { removeGitIgnore } from '../host/git-ignore.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
@@ -352,8 +353,8 @@ export class LocalCluster {
   }
 
   /** Records the objects and volumes of the running cluster. It replaces a checkpoint with the same name. */
-  checkpoint(name: string): Promise<void> {
-    return this.#withCheckpoint('take', name);
+  checkpoint(name: string, { restartPods = false }: SnapshotOptions = {}): Promise<void> {
+    return this.#withCheckpoint(restartPods ? 'take and restart pods' : 'take', name);
   }
 
   /** Returns to a checkpoint without restarting the nodes, and resolves when what was ready is ready again. */

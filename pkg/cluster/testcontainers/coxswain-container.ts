@@ -21,7 +21,13 @@ import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
 import { Progress } from '../contracts/progress.ts';
-import type { BuildImageOptions, ClusterState, WorkloadCluster } from '../contracts/workload-cluster.ts';
+import {
+  type BuildImageOptions,
+  type ClusterState,
+  requireSnapshotOptions,
+  type SnapshotOptions,
+  type WorkloadCluster,
+} from '../contracts/workload-cluster.ts';
 import { ignoreInGit } from '../host/git-ignore.ts';
 import { ownInstallation } from '../host/package-directory.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
@@ -292,8 +298,10 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
   }
 
   /** Takes a snapshot of all objects, and of the default StorageClass's volumes. It ends with the container. */
-  async snapshot(): Promise<ClusterState> {
-    return { name: await this.#control.call('POST', '/snapshots') };
+  async snapshot(options: SnapshotOptions = {}): Promise<ClusterState> {
+    requireSnapshotOptions(options);
+    const query = options.restartPods === true ? '?restartPods=true' : '';
+    return { name: await this.#control.call('POST', `/snapshots${query}`) };
   }
 
   /** Like `reset`, but restores a snapshot from `snapshot()`. Resolves when what was ready is ready again. */

@@ -158,7 +158,7 @@ export class StatusWriter implements Runnable {
     if (status !== undefined && this.#client !== undefined)
       this.#queue.addAfter(uid, status.phase === 'Pending' ? startingMs : 0);
   }
-  /** Call when the pod was deleted. If it is restored with the same UID, it must not get the status of its end. */
+  /** Call when the pod was deleted or cleared. If it returns with the same UID, it must not get the status of its end. */
   abandon(uid: string): void {
     this.#abandoned.add(uid);
   }
@@ -209,8 +209,9 @@ export class StatusWriter implements Runnable {
     const [seen, over] = known !== undefined && behind !== -1 ? [known.answer, known.over.slice(behind)] : [copy, []];
     // A webhook may have changed our write. Repeating it would only bring another answer like this one.
     if (known?.status === latest.status && versionOf(known.answer) === versionOf(seen)) return;
+    // The pod can be abandoned while a write conflicts with that of a rollback.
     const patch = (stored: Pod): JsonObject | undefined =>
-      statusPatch(stored.status, withFinalInitStates(stored, latest.status));
+      this.#abandoned.has(uid) ? undefined : statusPatch(stored.status, withFinalInitStates(stored, latest.status));
     try {
       const answer = await writeStatus(client, { resource: pods, seen, patch }, { signal });
       if (answer !== seen && this.#latest.has(uid))

@@ -42,6 +42,12 @@ export class ContainerHistory {
       );
   }
 
+  /** Forgets the last instance of a container, so that the next one gets its restart count. */
+  discard(name: string, restartCount: number): void {
+    this.#last.delete(name);
+    this.#nextRestartCounts.set(name, restartCount);
+  }
+
   /** Returns the restart count of the container's next instance, even if the runtime has lost the earlier ones. */
   nextRestartCount(name: string): number {
     return this.#nextRestartCounts.get(name) ?? 0;

@@ -83,6 +83,12 @@ export function apiContainerStatus(inputs: ContainerStatusInputs, subject: Statu
   };
 }
 
+/** Returns the status of a container that has yet to be created, and that will have the same restart count. */
+export function statusBeforeStart({ name, image, restartCount }: ContainerStatus): ContainerStatus {
+  const state = { waiting: { reason: 'ContainerCreating' } };
+  return { name, image, imageID: '', restartCount, ready: false, started: false, state };
+}
+
 function startingReason({ spec }: Pod): string {
   return (spec.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating';
 }

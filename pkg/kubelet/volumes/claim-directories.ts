@@ -39,7 +39,7 @@ const isDirectoryName = (name: string): boolean => isDirectoryVolumeName(name) |
 export class ClaimDirectories {
   readonly #logger: Logger;
   readonly #root: string;
-  readonly #removing = new Set<string>();
+  readonly #removing = new Map<string, Promise<void>>();
   readonly #copying = new Map<string, RunningCopy>();
   readonly #turns = new KeyedMutex();
   readonly #mountsBelow: (directory: string) => Promise<readonly string[]>;
@@ -62,7 +62,10 @@ export class ClaimDirectories {
     };
     for (const [name, state] of removals)
       if (state.kind !== 'done' && !this.#removing.has(name))
-        void this.#remove(name, (text) => respond(removalAnnotation(name), text));
+        this.#removing.set(
+          name,
+          this.#remove(name, (text) => respond(removalAnnotation(name), text)),
+        );
     for (const [name, { source, state }] of copiesOf(node.metadata.annotations)) {
       if (state.kind === 'done' || removals.has(name) || this.#copying.has(name)) continue;
       const stop = new AbortController();
@@ -71,8 +74,13 @@ export class ClaimDirectories {
     }
   }
 
+  /** Resolves when the copies and removals that are under way have ended. */
+  async settled(): Promise<void> {
+    const copies = [...this.#copying.values()].map(({ done }) => done);
+    await Promise.all([...copies, ...this.#removing.values()]);
+  }
+
   async #remove(name: string, respond: (text: string) => Promise<void>): Promise<void> {
-    this.#removing.add(name);
     const copying = this.#copying.get(name);
     copying?.stop.abort(new Error('the directory is no longer needed'));
     await copying?.done;

@@ -5,6 +5,7 @@ import { removeTree } from '../../base/files/file-tree.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
+import { entriesIn } from '../contracts/directory-entries.ts';
 import { storageLabels, storageWork, volumePluginName } from '../contracts/instruments.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
@@ -21,6 +22,8 @@ import { mountStepError, type VolumeProblem } from './mount-step.ts';
 import { fitFileMountPoints } from './nested-mounts.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
+
+const csiDirectory = 'kubernetes.io~csi';
 
 export interface PodVolumesDeps extends ClaimVolumesDeps, LiveVolumesDeps {
   readonly images: ImageVolumes;
@@ -286,17 +289,40 @@ export class PodVolumes implements Runnable {
     });
   }
 
-  /** Unmounts and deletes all volumes of the pod. Mounts are removed first, so that their content is never deleted. */
-  async tearDown(uid: string): Promise<void> {
-    const { mounter, csi } = this.#deps;
+  /** Unmounts all volumes of the pod but those of CSI drivers. */
+  async #unmountBuiltIn(uid: string): Promise<void> {
+    const { mounter } = this.#deps;
     const directory = this.podDir(uid);
-    // subPath mounts are elsewhere in the directory. Remove them first, because a driver cannot unmount a volume in
-    // use.
-    const ofDrivers = path.join(directory, 'volumes', 'kubernetes.io~csi');
+    const ofDrivers = path.join(directory, 'volumes', csiDirectory);
     const own = (await mounter.below(directory)).filter((point) => !point.startsWith(`${ofDrivers}/`));
     // A mount inside a bound directory is a copy of one at the source, which must not be unmounted with it.
     for (const point of own) if (own.some((inner) => inner.startsWith(`${point}/`))) await mounter.makePrivate(point);
     for (const point of own) await mounter.unmount(point);
+  }
+
+  /**
+   * Empties the pod's directory, so that `setUp` begins anew. The volumes of CSI drivers stay mounted, because their
+   * driver may be restarting too. The sandbox keeps its range of user IDs.
+   */
+  async clear(uid: string): Promise<void> {
+    const directory = this.podDir(uid);
+    await this.#unmountBuiltIn(uid);
+    await this.#deps.images.release(uid, directory);
+    for (const parent of ['volumes', 'plugins']) {
+      for (const plugin of await entriesIn(path.join(directory, parent))) {
+        if (plugin !== csiDirectory) await removeTree(path.join(directory, parent, plugin));
+      }
+    }
+    for (const name of ['containers', 'etc-hosts', 'volume-subpaths']) await removeTree(path.join(directory, name));
+    this.#ready.delete(uid);
+  }
+
+  /** Unmounts and deletes all volumes of the pod. Mounts are removed first, so that their content is never deleted. */
+  async tearDown(uid: string): Promise<void> {
+    const { mounter, csi } = this.#deps;
+    const directory = this.podDir(uid);
+    // This includes subPath mounts. Remove them first, because a driver cannot unmount a volume in use.
+    await this.#unmountBuiltIn(uid);
     for (const point of await mounter.below(path.join(this.#deps.rootDir, 'plugins/kubernetes.io')))
       if (isMountedDevice(this.#deps.rootDir, uid, point)) await mounter.unmount(point);
     await csi.tearDown(uid);

@@ -8,6 +8,7 @@ import { dropManagedFields, Informer } from '../../client/informer.ts';
 import { nodes, pods, services } from '../../client/resources.ts';
 import type { Pod, Service } from '../../generated/types/core-v1.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
+import { catchUp } from '../cluster/catch-up.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import { WatchedObjects } from '../cluster/watched-objects.ts';
 import type { NodeAgent } from '../node/node-agent.ts';
@@ -19,6 +20,8 @@ import type { ManifestPods } from '../sources/manifest-pods.ts';
 import { MirrorPods } from '../sources/mirror-pods.ts';
 import type { StatusWriter } from '../cluster/status-writer.ts';
 import type { ClaimDirectories } from '../volumes/claim-directories.ts';
+
+const listOptions = { deadlineMs: 10_000 };
 
 export interface ApiSessionDeps extends ServiceDependencies {
   /** Resolves when this node has credentials; retries until then. */
@@ -49,6 +52,7 @@ export class ApiSession implements Runnable {
   readonly name = 'api session';
   readonly #deps: ApiSessionDeps;
   #pods: Informer<Pod> | undefined;
+  #services: Informer<Service> | undefined;
   #mirrors: MirrorPods | undefined;
   constructor(deps: ApiSessionDeps) {
     this.#deps = deps;
@@ -59,6 +63,19 @@ export class ApiSession implements Runnable {
     const mirrors = (this.#pods?.list() ?? []).filter(isMirrorPod);
     for (const key of new Set([...before, ...this.#deps.manifests.all(), ...mirrors].map(podKey)))
       this.#mirrors?.checkManifest(key);
+  }
+
+  /** Resolves when the kubelet knows the present pods, and the Services for their environment. */
+  async catchUp(): Promise<void> {
+    const { api, nodeName, clock } = this.#deps;
+    const { client } = api;
+    if (client === undefined || this.#pods === undefined || this.#services === undefined) {
+      throw new Error('it has no credentials yet');
+    }
+    await Promise.all([
+      catchUp(this.#pods, () => client.list(pods, { fieldSelector: `spec.nodeName=${nodeName}` }, listOptions), clock),
+      catchUp(this.#services, () => client.list(services, {}, listOptions), clock),
+    ]);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -81,6 +98,7 @@ export class ApiSession implements Runnable {
     const mirrors = this.#mirrorPods(client, podInformer);
     this.#deps.api.connect(client, podInformer);
     this.#pods = podInformer;
+    this.#services = serviceInformer;
     this.#mirrors = mirrors;
     const followed = new WatchedObjects(
       client,

@@ -94,7 +94,7 @@ export class PodCleanup {
    */
   async finish(record: WorkRecord): Promise<boolean> {
     const { uid, pod } = record;
-    const { volumes, cgroups, statuses, runtime } = this.#deps;
+    const { volumes, cgroups } = this.#deps;
     if (!record.cleaned) {
       // As upstream, the API object does not wait for a volume that the pod never got. The pod's directory does.
       if (!record.removed && this.#deps.csi.isPublishing(uid)) await this.#reportEnd(record);
@@ -109,12 +109,33 @@ export class PodCleanup {
       return false;
     }
     await this.removeContainers(record);
+    this.forget(uid);
+    return true;
+  }
+
+  /** Removes all that the pod's containers have written or seen. It keeps a working sandbox, the CPUs and the devices. */
+  async clear(record: WorkRecord): Promise<void> {
+    const { uid, pod } = record;
+    const { cache, runtime, prober, volumes } = this.#deps;
+    prober.forgetPod(uid);
+    record.status = undefined;
+    record.shown = undefined;
+    const state = await cache.refresh(uid);
+    const sandboxes = state.sandboxes.filter((sandbox) => sandbox.state !== 'SANDBOX_READY');
+    await runtime.remove({ ...state, sandboxes }, podLogDirectory(pod));
+    await volumes.clear(uid);
+    // Without a sandbox, the pod is admitted again.
+    if (sandboxes.length === state.sandboxes.length) await this.#releasePlace(record);
+  }
+
+  /** Drops what the other modules remember of a pod. */
+  forget(uid: string): void {
+    const { statuses, runtime, allocations, images, objects } = this.#deps;
     statuses.forget(uid);
     runtime.forgetPod(uid);
-    this.#deps.allocations.forget(uid);
-    this.#deps.images.forgetPod(uid);
-    this.#deps.objects.forgetPod(uid);
-    return true;
+    allocations.forget(uid);
+    images.forgetPod(uid);
+    objects.forgetPod(uid);
   }
 
   /** Writes the final status, and removes the API object of a deleted pod. */

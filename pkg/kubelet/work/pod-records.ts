@@ -24,7 +24,9 @@ export interface WorkRecord extends PodProgress {
   /** The last computed status, or undefined before the first one. */
   status: PodStatus | undefined;
   /** The runtime's state in that status. */
-  shown?: PodRuntimeState;
+  shown?: PodRuntimeState | undefined;
+  /** Set if a rollback restarts the pod in its sandbox. A new record replaces this one at the end of the hold. */
+  restart?: 'requested' | 'cleared';
   /** Aborted when the pod must terminate, so that its sync stops waiting for image pulls and hooks. */
   readonly ending: AbortController;
   /** When the next periodic sync and live volume refresh is due. */

@@ -20,6 +20,7 @@ import { formatPod, podNamespace, podUid } from '../contracts/labels.ts';
 import { RetrySchedule } from '../contracts/retry-schedule.ts';
 import { type PodRuntimeState, sameStates } from '../pod/runtime-state.ts';
 import { hasStarted, observeStart } from './start-latency.ts';
+import type { StartRetries } from './start-retries.ts';
 import { traceSync } from './trace-sync.ts';
 import { isEdited, needsSync } from './pod-changes.ts';
 import { PodCleanup, type PodCleanupDeps } from './pod-cleanup.ts';
@@ -67,6 +68,7 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly savedAtMs?: number | undefined;
   readonly runtime: PodRuntime;
   readonly killer: ContainerKiller;
+  readonly startRetries: StartRetries;
   readonly placement: Pick<PodPlacement, 'admit' | 'release'>;
   readonly removeContainer: (id: string) => Promise<void>;
   readonly removeSandbox: (id: string) => Promise<void>;
@@ -89,6 +91,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   readonly #reporter: PodReporter;
   readonly #capacity: NodeCapacity;
   readonly #clearance: PodCleanup;
+  /** The pods whose sync waits for the end of a rollback's hold. Undefined if there is no hold. */
+  #held: Set<string> | undefined;
   constructor(deps: PodWorkerDeps) {
     this.#deps = deps;
     this.#records = deps.records;
@@ -197,6 +201,25 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       await this.#clearance.removeContainers(record);
   }
 
+  /** Defers the syncs of the API server's pods until `release`. They can still terminate. */
+  hold(): void {
+    this.#held ??= new Set();
+  }
+  release(): void {
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    for (const uid of held) this.#queue.add(uid);
+  }
+  /** Empties the pod's sandbox. When there is no hold, the pod then starts as if it had just arrived. */
+  clear(uid: string): void {
+    const record = this.#records.get(uid);
+    if (record === undefined) return;
+    record.restart = 'requested';
+    record.ending.abort(endingError);
+    this.#deps.statuses.abandon(uid);
+    this.#queue.add(uid);
+  }
+
   syncSoon(uid: string): void {
     const record = this.#records.get(uid);
     if (record === undefined) return;
@@ -285,6 +308,10 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   /** Returns the time until the pod's next step, or Infinity if it waits for a change. */
   async #step(record: WorkRecord): Promise<number> {
     const { clock } = this.#deps;
+    if (record.restart !== undefined && !record.removed) {
+      await this.#restartInPlace(record);
+      return Infinity;
+    }
     if (record.stage === 'syncing') {
       const type = record.admitted ? 'sync' : 'create';
       const delayMs = await podWork.time(
@@ -307,6 +334,21 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     return Infinity;
   }
 
+  async #restartInPlace(record: WorkRecord): Promise<void> {
+    if (record.restart === 'requested') await this.#clearance.clear(record);
+    record.restart = 'cleared';
+    if (record.removed || this.#deferIfHeld(record)) return;
+    this.#capacity.forget(record.uid);
+    this.#clearance.forget(record.uid);
+    this.#forget(record);
+  }
+
+  #deferIfHeld({ uid, pod }: WorkRecord): boolean {
+    if (this.#held === undefined || isStaticPod(pod)) return false;
+    this.#held.add(uid);
+    return true;
+  }
+
   #forget({ uid, pod }: WorkRecord): void {
     this.#records.delete(uid);
     for (const successor of this.#records.namesakes(pod)) this.#queue.add(successor.uid);
@@ -320,7 +362,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   /** Returns the time until the next sync, or undefined if the pod must be terminated. */
   async #sync(record: WorkRecord): Promise<number | undefined> {
     const { pod, uid } = record;
-    const { cache, node, allocations } = this.#deps;
+    const { cache, node, allocations, startRetries } = this.#deps;
     if (
       record.removed ||
       pod.metadata.deletionTimestamp !== undefined ||
@@ -328,9 +370,11 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       record.verdict !== undefined
     )
       return this.#end(record);
+    if (this.#deferIfHeld(record)) return Infinity;
     if (this.#records.waitsForPredecessor(record)) return waitCheckMs;
     // Only the kubelet creates sandboxes, so there is no need to query the runtime for a new pod.
     const state = !record.admitted && cache.lacks(uid) ? cache.get(uid) : await cache.refresh(uid);
+    if (startRetries.appliesTo(record, state)) return startRetries.discardFailures(record, state);
     allocations.load(pod);
     record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs: this.#deps.savedAtMs });
     if (state.sandboxes.length > 0) record.admitted = true;

@@ -1,14 +1,16 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import type { KubeletCalls } from '../../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { NodeCalls, ObjectCalls } from '../contracts.ts';
 import type { CallRequest, CallResponse } from './protocol.ts';
 
-/** One session with the agent of a node. */
+/** One session with the agent of a node, or of that agent with its kubelet. */
 export class AgentClient {
   readonly node = this.#remote<NodeCalls>('node');
   readonly objects = this.#remote<ObjectCalls>('objects');
+  readonly kubelet = this.#remote<KubeletCalls>('kubelet');
   readonly #socket: Socket;
   readonly #nodeName: string;
   readonly #responses: AsyncIterator<string, unknown>;

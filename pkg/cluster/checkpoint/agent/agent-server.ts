@@ -1,10 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
-import { must } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
+import { answerCalls, callMethod } from '../../../base/line-calls.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { serveUntil } from '../../host/serve-until.ts';
 import type { NodeCalls, ObjectCalls } from '../contracts.ts';
@@ -19,10 +18,10 @@ export interface SessionFactory {
   inTurn(session: () => Promise<void>): Promise<void>;
 }
 
-function describeError(err: unknown): CallResponse {
-  if (err instanceof ClusterError) return { error: { code: err.code, message: err.message, fix: err.fix } };
+function describeError(err: unknown): NonNullable<CallResponse['error']> {
+  if (err instanceof ClusterError) return { code: err.code, message: err.message, fix: err.fix };
   const fix = 'run "coxswain start" to repair the cluster, and repeat the command';
-  return { error: { code: 'command-failed', message: errorMessage(err), fix } };
+  return { code: 'command-failed', message: errorMessage(err), fix };
 }
 
 async function serveSession(socket: Socket, factory: SessionFactory): Promise<void> {
@@ -30,18 +29,15 @@ async function serveSession(socket: Socket, factory: SessionFactory): Promise<vo
   if (!socket.readable) return;
   const node = factory.node();
   let objects: ObjectCalls | undefined;
-  const call = async (line: string): Promise<CallResponse> => {
-    const { target, method, args } = JSON.parse(line) as CallRequest;
-    if (target === 'objects') objects ??= await factory.objects();
-    const receiver = (target === 'node' ? node : objects) as unknown as Record<string, (...args: unknown[]) => unknown>;
-    return { value: await must(receiver[method], 'the command calls a known method').apply(receiver, [...args]) };
+  const handle = async (call: CallRequest): Promise<unknown> => {
+    if (call.target === 'node') return callMethod(node, call);
+    objects ??= await factory.objects();
+    return callMethod(objects, call);
   };
   try {
-    for await (const line of createInterface({ input: socket })) {
-      socket.write(`${JSON.stringify(await call(line).catch(describeError))}\n`);
-    }
+    await answerCalls(socket, handle, describeError);
   } finally {
-    await node.resume();
+    await node.end();
   }
 }
 

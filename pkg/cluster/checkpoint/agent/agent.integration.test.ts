@@ -23,7 +23,7 @@ beforeAll(() => {
       await new Promise<void>((resolve) => (finishPause = resolve));
       calls.push('paused');
     },
-    resume: async () => void calls.push('resumed'),
+    end: async () => void calls.push('resumed'),
     listeningPorts: async () => ({ web: [80] }),
   };
   const turns = new KeyedMutex();

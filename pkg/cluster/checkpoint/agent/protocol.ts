@@ -1,16 +1,12 @@
-/**
- * An agent listens on a Unix socket that only the node's root can open. One connection is one session. Each request
- * and each response is a line of JSON, and responses have the order of their requests.
- */
+/** An agent listens on a Unix socket that only the node's root can open. One connection is one session. */
+import type { MethodCall } from '../../../base/line-calls.ts';
 import type { ClusterErrorCode } from '../../contracts/cluster-error.ts';
 
-/** A changed protocol needs another name, because a node can run another release than the host. */
+/** A node can run another release than the host. Calls can be added, but any other change needs another name. */
 export const agentSocket = '/run/coxswain-checkpoints/agent-1.sock';
 
-export interface CallRequest {
-  readonly target: 'node' | 'objects';
-  readonly method: string;
-  readonly args: readonly unknown[];
+export interface CallRequest extends MethodCall {
+  readonly target: 'node' | 'objects' | 'kubelet';
 }
 
 export interface CallResponse {

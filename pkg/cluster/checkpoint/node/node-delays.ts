@@ -24,8 +24,11 @@ async function isProxyBehind(version: string): Promise<boolean> {
   }
 }
 
-async function isKubeletBehind({ refreshedVolumes, refreshedAfterMs }: NodeExpectations): Promise<boolean> {
-  if (Date.now() > refreshedAfterMs + refreshMsMax) return false;
+async function isKubeletBehind(
+  { refreshedVolumes, refreshedAfterMs }: NodeExpectations,
+  releasedAtMs: number,
+): Promise<boolean> {
+  if (Date.now() > releasedAtMs + refreshMsMax) return false;
   for (const directory of refreshedVolumes) {
     // The kubelet replaces this link with each update. It is missing if the pod is on another node.
     const link = await lstat(`${directory}/..data`).catch(ignoreErrno('ENOENT'));
@@ -42,9 +45,10 @@ function findSilentPods(servedPorts: PodPorts): readonly string[] {
   });
 }
 
-export async function findNodeDelays(expected: NodeExpectations): Promise<NodeDelays> {
+/** `releasedAtMs` is the time since which the kubelet has been syncing pods again. */
+export async function findNodeDelays(expected: NodeExpectations, releasedAtMs: number): Promise<NodeDelays> {
   return {
     silentPods: findSilentPods(expected.servedPorts),
-    isBehind: (await isProxyBehind(expected.rulesVersion)) || (await isKubeletBehind(expected)),
+    isBehind: (await isProxyBehind(expected.rulesVersion)) || (await isKubeletBehind(expected, releasedAtMs)),
   };
 }

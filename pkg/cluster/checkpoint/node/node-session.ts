@@ -1,9 +1,11 @@
 import type { CriClient } from '../../../cri/client/cri-client.ts';
 import { configSourceAnnotation, podUidLabel } from '../../../kubelet/contracts/labels.ts';
+import { rollbackSocketName } from '../../../kubelet/contracts/rollback-calls.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { poll } from '../../host/poll.ts';
 import { listDirectory, signalProcess } from '../../host/proc.ts';
+import { AgentClient } from '../agent/agent-client.ts';
 import type {
   CheckpointSummary,
   NodeCalls,
@@ -13,6 +15,7 @@ import type {
   PodPorts,
   VolumeDirectory,
 } from '../contracts.ts';
+import { announceRollback } from './announce-rollback.ts';
 import { findNodeDelays } from './node-delays.ts';
 import { findOwnVolumes, type OwnVolumes, readNodeDisk } from './own-volumes.ts';
 import {
@@ -22,6 +25,7 @@ import {
   pausePodProcesses,
   sharedMappings,
 } from './pod-processes.ts';
+import { clearSharedMemory } from './shared-memory.ts';
 import type { VolumeCopies } from './volume-copies.ts';
 
 const pollMs = 15;
@@ -47,6 +51,9 @@ export interface NodeSessionDependencies {
 export class NodeSession implements NodeCalls {
   readonly #deps: NodeSessionDependencies;
   readonly #resumers: (() => void)[] = [];
+  /** Undefined unless the kubelet takes part in this rollback. */
+  #hold: AgentClient | undefined;
+  #releasedAtMs: number | undefined;
   constructor(deps: NodeSessionDependencies) {
     this.#deps = deps;
   }
@@ -55,6 +62,40 @@ export class NodeSession implements NodeCalls {
     const startControllers = await this.#deps.stopControllers();
     if (startControllers !== undefined) this.#resumers.push(startControllers);
     return startControllers !== undefined;
+  }
+
+  #connectToKubelet(): Promise<AgentClient | undefined> {
+    return AgentClient.connect(`${kubeletRoot}/${rollbackSocketName}`, `the kubelet of ${this.#deps.nodeName}`);
+  }
+
+  async canHoldStarts(): Promise<boolean> {
+    const connection = await this.#connectToKubelet();
+    connection?.close();
+    return connection !== undefined;
+  }
+
+  async holdStarts(): Promise<void> {
+    this.#hold = await this.#connectToKubelet();
+    await this.#hold?.kubelet.holdStarts();
+  }
+
+  async clearPods(uids: readonly string[]): Promise<void> {
+    if (uids.length === 0) return;
+    await this.#hold?.kubelet.clearPods(uids);
+    const sandboxes = await this.#deps.cri.listPodSandboxes();
+    await clearSharedMemory(sandboxes.filter(({ metadata }) => uids.includes(metadata.uid)).map(({ id }) => id));
+  }
+
+  async releaseStarts(retriedPods: readonly string[]): Promise<void> {
+    announceRollback();
+    await this.#hold?.kubelet.releaseStarts(retriedPods);
+    this.#releasedAtMs = Date.now();
+  }
+
+  async end(): Promise<void> {
+    this.#hold?.close();
+    this.#hold = undefined;
+    await this.resume();
   }
 
   pausePods(uids: readonly string[]): Promise<void> {
@@ -75,11 +116,13 @@ export class NodeSession implements NodeCalls {
     return findOwnVolumes(await readNodeDisk(), volumesOnNode);
   }
 
-  async copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<void> {
+  async copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<readonly string[]> {
     const processes = findPodProcesses(volumes.flatMap(({ pods }) => pods));
     const mappedInodes = new Set(processes.flatMap(({ pid }) => sharedMappings(pid)));
     const { paths } = await this.#ownVolumes(volumes);
     await this.#deps.copies.save(volumesId, paths, [...mappedInodes]);
+    const leftOut = volumes.filter(({ node, path }) => node === this.#deps.nodeName && !paths.includes(path));
+    return leftOut.map(({ path }) => path);
   }
 
   syncVolumes(volumesId: string): Promise<void> {
@@ -102,7 +145,7 @@ export class NodeSession implements NodeCalls {
   }
 
   /** Returns the UIDs of their pods by the IDs of the running containers. */
-  async #runningContainers(): Promise<ReadonlyMap<string | undefined, string | undefined>> {
+  async #runningContainers(): Promise<ReadonlyMap<string, string | undefined>> {
     const containers = await this.#deps.cri.listContainers();
     const running = containers.filter(({ state }) => state === 'CONTAINER_RUNNING');
     return new Map(running.map(({ id, labels }) => [id, labels[podUidLabel]]));
@@ -115,7 +158,9 @@ export class NodeSession implements NodeCalls {
     const [presentPods, containers] = await Promise.all([this.#presentPods(), this.#runningContainers()]);
     const withContainers = new Set(containers.values());
     const runningPods = presentPods.filter((uid) => withContainers.has(uid));
-    return { node: nodeName, presentPods, runningPods, changedVolumes };
+    const runningContainers = Object.fromEntries(containers);
+    const isHeld = this.#hold !== undefined;
+    return { node: nodeName, presentPods, runningPods, runningContainers, isHeld, changedVolumes };
   }
 
   /** It leaves sandboxes to the kubelet. Killing one, or a container that is being created, makes CRI calls fail. */
@@ -124,7 +169,7 @@ export class NodeSession implements NodeCalls {
     const running = await this.#runningContainers();
     const withContainers = new Set(running.values());
     for (const { pid, containerId } of findPodProcesses(uids.filter((uid) => withContainers.has(uid)))) {
-      if (running.has(containerId)) signalProcess(pid, 'SIGKILL');
+      if (containerId !== undefined && running.has(containerId)) signalProcess(pid, 'SIGKILL');
     }
   }
 
@@ -150,10 +195,14 @@ export class NodeSession implements NodeCalls {
   }
 
   async restoreVolumes(volumesId: string, directories: readonly string[]): Promise<void> {
-    if (directories.length > 0) await this.#deps.copies.restore(volumesId, directories);
+    if (directories.length === 0) return;
+    // A kubelet that has restarted holds nothing. The call fails then, because its connection has closed.
+    const confirmUnused = async (): Promise<unknown> => this.#hold?.kubelet.isRetrying();
+    await this.#deps.copies.restore(volumesId, directories, confirmUnused);
   }
 
-  findDelays(expected: NodeExpectations): Promise<NodeDelays> {
-    return findNodeDelays(expected);
+  async findDelays(expected: NodeExpectations): Promise<NodeDelays> {
+    const { silentPods, isBehind } = await findNodeDelays(expected, this.#releasedAtMs ?? expected.refreshedAfterMs);
+    return { silentPods, isBehind: isBehind || (await this.#hold?.kubelet.isRetrying()) === true };
   }
 }

@@ -76,12 +76,12 @@ export class VolumeCopies {
   }
 
   /** Removes a volume that the checkpoint does not have. */
-  async restore(volumesId: string, volumes: readonly string[]): Promise<void> {
+  async restore(volumesId: string, volumes: readonly string[], confirmUnused?: () => Promise<unknown>): Promise<void> {
     const copies = await this.#open(volumesId);
     await inParallel(volumes, parallelVolumes, async (volume) => {
       const copy = copies.get(volume);
       if (copy === undefined) await removeAroundMounts(volume, await findInnerMounts(volume));
-      else await copy.restore();
+      else await copy.restore(confirmUnused);
     });
   }
 }

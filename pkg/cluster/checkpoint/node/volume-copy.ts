@@ -69,7 +69,8 @@ export class VolumeCopy {
     return !isListed || !(await areListingsEqual(this.#cleanListing, this.#currentListing));
   }
 
-  async restore(): Promise<void> {
+  /** If `confirmUnused` rejects, a pod may have written meanwhile, and the volume still counts as changed. */
+  async restore(confirmUnused?: () => Promise<unknown>): Promise<void> {
     const mounts = await findInnerMounts(this.#volume);
     const isListed = await writeListing(this.#volume, mounts, this.#currentListing);
     const difference = isListed ? await compareListings(this.#cleanListing, this.#currentListing) : undefined;
@@ -80,6 +81,7 @@ export class VolumeCopy {
     } else {
       await this.#undo(difference, mounts);
     }
+    await confirmUnused?.();
     await this.#markClean(mounts);
   }
 

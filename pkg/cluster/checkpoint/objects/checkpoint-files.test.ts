@@ -35,6 +35,17 @@ test('format 1 is read and written without loss, in a private file', async () =>
   expect(statSync(file('second')).mode & 0o777).toBe(0o600);
 });
 
+test('a checkpoint that restarts pods has format 2', async () => {
+  await files.save('second', {
+    nodes: [],
+    servedPorts: {},
+    storeFingerprint: '',
+    entries: new Map(),
+    restartPods: true,
+  });
+  expect(await new CheckpointFiles(directory).load('second', store)).toMatchObject({ version: 2, restartPods: true });
+});
+
 test('a removed checkpoint is gone, and the error lists the others', async () => {
   await files.save('second', { ...(await files.load('first', store)), volumesId: 'other' });
   expect(await files.listVolumesIds()).toEqual(['id', 'other']);
@@ -46,7 +57,7 @@ test.each([
   ['is truncated', gzipSync(format1).subarray(0, -4), 'unexpected end of file'],
   ['is empty', Buffer.alloc(0), 'cannot be read'],
   ['is not compressed', Buffer.from(format1), 'incorrect header check'],
-  ['has a later format', gzipSync(format1.replace('"version":1', '"version":2')), 'format 2, which needs a later'],
+  ['has a later format', gzipSync(format1.replace('"version":1', '"version":3')), 'format 3, which needs a later'],
 ])('a file that %s is rejected, and does not affect the others', async (_, content, message) => {
   writeFileSync(file('damaged'), content);
   await expect(files.load('damaged', store)).rejects.toThrow(message);

@@ -1,6 +1,8 @@
 /**
  * Format 1 of a checkpoint's objects is the file NAME.jsonl.gz. Its first line is the header. Each other line is an
  * array of a key and its value in Base64. gzip's checksum detects a damaged or truncated file.
+ *
+ * Format 2 adds `restartPods` to the header. Only such checkpoints use it, because release 2.4.0 would ignore the field.
  */
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
@@ -15,7 +17,7 @@ import { type CheckpointStorage, type SavedObjects, unknownCheckpointError } fro
 import type { ObjectStore, StoreEntry } from './object-store.ts';
 
 const formatName = 'coxswain-checkpoint';
-const formatVersion = 1;
+const formatVersions = [1, 2];
 const extension = '.jsonl.gz';
 
 interface Header extends Omit<SavedObjects, 'entries'> {
@@ -24,7 +26,7 @@ interface Header extends Omit<SavedObjects, 'entries'> {
 }
 
 function* encodeLines({ entries, ...summary }: SavedObjects): Generator<string> {
-  const header: Header = { format: formatName, version: formatVersion, ...summary };
+  const header: Header = { format: formatName, version: summary.restartPods === true ? 2 : 1, ...summary };
   yield `${JSON.stringify(header)}\n`;
   for (const entry of entries.values()) yield `${JSON.stringify([entry.key, entry.encode().toString('base64')])}\n`;
 }
@@ -52,7 +54,7 @@ async function readHeader(file: string): Promise<Header> {
 
 async function readObjects(file: string, store: Pick<ObjectStore, 'decode'>): Promise<SavedObjects> {
   const header = await readHeader(file);
-  if (header.version !== formatVersion) {
+  if (!formatVersions.includes(header.version)) {
     throw new Error(`it has format ${header.version}, which needs a later release of Coxswain`);
   }
   const entries = new Map<string, StoreEntry>();

@@ -1,22 +1,26 @@
-import { isPodActive } from '../../../api/pod.ts';
+import { isPodActive, isPodReady } from '../../../api/pod.ts';
 import { must } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { sameJsonExcept } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
+import { keyOf } from '../../../client/resource.ts';
 import { rulesVersion } from '../../../proxy/rules-version.ts';
-import type {
-  CheckpointSummary,
-  NodeExpectations,
-  NodeInspection,
-  ObjectCalls,
-  PlanSummary,
-  VolumeDirectory,
+import {
+  cannotRestartPods,
+  type CheckpointSummary,
+  type NodeExpectations,
+  type NodeInspection,
+  type ObjectCalls,
+  type PlanSummary,
+  type StartSummary,
+  type VolumeDirectory,
 } from '../contracts.ts';
 import type { CheckpointStorage, SavedObjects } from './checkpoint-storage.ts';
 import { isInDiscovery } from './discovery.ts';
 import { collections, type ObjectStore, type StoreChange, type StoreEntries } from './object-store.ts';
-import { podsByUid, type PodsByUid } from './plan-pods.ts';
+import { podsByUid, type PodsByUid, startingPods } from './plan-pods.ts';
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
+import { isAddOn } from './pod-roles.ts';
 import { directoriesShowing, listVolumeDirectories } from './pod-volumes.ts';
 import { comparedCollections, requireReadable, requireSameCluster } from './preconditions.ts';
 import {
@@ -26,6 +30,7 @@ import {
   listUnreadyServices,
   onlyServedPorts,
   replicatedCollections,
+  requireNoFailedPod,
 } from './readiness.ts';
 
 export interface ObjectSessionDependencies {
@@ -96,12 +101,19 @@ export class ObjectSession implements ObjectCalls {
   }
 
   async plan(inspections: readonly NodeInspection[]): Promise<PlanSummary> {
+    const { entries: saved, restartPods = false } = this.#checkpoint;
+    const unheld = inspections.find(({ isHeld }) => isHeld !== true);
+    if (restartPods && unheld !== undefined) throw cannotRestartPods(unheld.node);
     const live = await this.#deps.store.read();
-    const input = { saved: this.#checkpoint.entries, live, inspections, isFirstPass: this.#lastPlan === undefined };
-    this.#lastPlan = planRollback(input, this.#deps.clock.nowMs());
-    const { changes, podsToKill } = this.#lastPlan;
+    const previous = this.#lastPlan;
+    this.#lastPlan = planRollback({ saved, live, inspections, restartPods, previous }, this.#deps.clock.nowMs());
+    const { changes, podsToKill, restarting } = this.#lastPlan;
     for (const change of changes) this.#noteChange(change, live);
-    return { hasChanges: changes.some(({ entry }) => !entry.key.startsWith(collections.events)), podsToKill };
+    return {
+      hasChanges: changes.some(({ entry }) => !entry.key.startsWith(collections.events)),
+      podsToKill,
+      podsToClear: [...restarting.keys()].filter((uid) => previous?.restarting.has(uid) !== true),
+    };
   }
 
   #noteChange(change: StoreChange, live: StoreEntries): void {
@@ -116,10 +128,20 @@ export class ObjectSession implements ObjectCalls {
     return this.#deps.store.write(this.#plan.changes);
   }
 
-  async startPods(): Promise<void> {
+  async startPods(): Promise<StartSummary> {
+    await this.#deps.store.trimHistory?.();
+    await this.#createReturningPods();
+    const starting = startingPods(this.#plan);
+    const awaited = [...podsByUid(this.#checkpoint.entries)].filter(
+      ([uid, pod]) => starting.has(uid) && isPodReady(pod),
+    );
+    const kept = [...this.#plan.survivors.values()].filter((pod) => pod.status?.phase === 'Running' && !isAddOn(pod));
+    return { awaitedPods: awaited.map(([uid]) => uid), keptPods: kept.map(keyOf).sort() };
+  }
+
+  async #createReturningPods(): Promise<void> {
     const { store } = this.#deps;
     const { podCreations } = this.#plan;
-    await store.trimHistory?.();
     if (podCreations.length === 0) return;
     // An operator may have replaced a missing pod with another of the same name.
     const livePods = await store.read([collections.pods]);
@@ -132,9 +154,10 @@ export class ObjectSession implements ObjectCalls {
     const saved = this.#checkpoint.entries;
     const pods = await store.read([collections.pods]);
     this.#livePods = podsByUid(pods);
+    if (this.#checkpoint.restartPods === true) requireNoFailedPod(saved, pods);
     const unreadyPods = listUnreadyPods(saved, pods);
     if (unreadyPods.length > 0) return unreadyPods;
-    const ownerCollections = this.#plan.returning.size > 0 ? replicatedCollections : [];
+    const ownerCollections = startingPods(this.#plan).size > 0 ? replicatedCollections : [];
     const others = await store.read([collections.services, collections.endpointSlices, ...ownerCollections]);
     return [
       ...listUnreadyServices(new Map([...pods, ...others])),
@@ -155,11 +178,12 @@ export class ObjectSession implements ObjectCalls {
   }
 
   async nodeExpectations(): Promise<NodeExpectations> {
-    const { returning, survivors } = this.#plan;
+    const { survivors } = this.#plan;
+    const starting = startingPods(this.#plan);
     const proxied = await this.#deps.store.read([collections.services, collections.endpointSlices]);
     const servedPorts = Object.entries(this.#checkpoint.servedPorts).filter(([uid]) => {
       const pod = this.#livePods.get(uid);
-      return returning.has(uid) && pod !== undefined && isPodActive(pod);
+      return starting.has(uid) && pod !== undefined && isPodActive(pod);
     });
     return {
       servedPorts: Object.fromEntries(servedPorts),

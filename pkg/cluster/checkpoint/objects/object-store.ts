@@ -53,6 +53,7 @@ export const collections = {
   replicaSets: 'replicasets/',
   statefulSets: 'statefulsets/',
   daemonSets: 'daemonsets/',
+  cronJobs: 'cronjobs/',
   definitions: 'apiextensions.k8s.io/customresourcedefinitions/',
   apiServices: 'apiregistration.k8s.io/apiservices/',
 } as const;

@@ -1,5 +1,4 @@
 /** Computes the writes of one pass of a rollback. It does no I/O. */
-import { isPodScheduled } from '../../../api/pod.ts';
 import { must } from '../../../base/assert.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { ApiObject } from '../../../client/resource.ts';
@@ -40,7 +39,7 @@ function withoutGracePeriod(entry: StoreEntry, nowMs: number): StoreChange {
 }
 
 function planChanges(input: PlanInput, pods: PodPlan, nowMs: number): readonly StoreChange[] {
-  const wantedObjects = new WantedObjects(input, pods);
+  const wantedObjects = new WantedObjects(input, pods, nowMs);
   const deletions: StoreEntry[] = [];
   const writes: StoreEntry[] = [];
   for (const key of new Set([...input.live.keys(), ...input.saved.keys()])) {
@@ -62,8 +61,7 @@ function planChanges(input: PlanInput, pods: PodPlan, nowMs: number): readonly S
 
 /** Pods that have a node come first, so that the scheduler knows of them when it sees the others. */
 function planPodCreations(saved: StoreEntries, { returning }: PodPlan): readonly StoreChange[] {
-  const pods = [...returning.values()];
-  return [...pods.filter(isPodScheduled), ...pods.filter((pod) => !isPodScheduled(pod))].map((pod) => {
+  return [...returning.values()].map((pod) => {
     const { namespace, name } = pod.metadata;
     const entry = must(saved.get(`${collections.pods}${namespace}/${name}`), 'a returning pod is in the checkpoint');
     return { type: 'put', entry: entry.withObject(pod as JsonObject) };

@@ -4,21 +4,35 @@ import type { Persisted } from '../../../client/resource.ts';
 import type { PersistentVolume, Pod, Volume } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import type { VolumeDirectory } from '../contracts.ts';
-import { isVolumeDirectory } from '../node/volume-roots.ts';
+import { isAtOrBelow, isVolumeDirectory } from '../node/volume-roots.ts';
 import { collections, objectsIn, type StoreEntries } from './object-store.ts';
 
-/** Returns the UIDs of pods by NAMESPACE/NAME of their claims. */
-function podsByClaim(entries: StoreEntries): ReadonlyMap<string, readonly string[]> {
-  const pods = new Map<string, readonly string[]>();
-  for (const { metadata, spec } of objectsIn<Persisted<Pod>>(entries, collections.pods)) {
-    for (const { name, ephemeral, persistentVolumeClaim } of spec.volumes ?? []) {
-      const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata.name}-${name}`;
-      if (claim === undefined) continue;
-      const key = `${metadata.namespace}/${claim}`;
-      pods.set(key, [...(pods.get(key) ?? []), metadata.uid]);
-    }
+function nodePath({ spec }: PersistentVolume): string | undefined {
+  return spec.local?.path ?? spec.hostPath?.path;
+}
+
+/** Returns the paths of the nodes that pods mount, through a claim or as a hostPath volume. */
+function listMountedPaths(entries: StoreEntries): readonly { readonly uid: string; readonly path: string }[] {
+  const pathsByClaim = new Map<string, readonly string[]>();
+  for (const volume of objectsIn<PersistentVolume>(entries, collections.volumes)) {
+    const claim = `${volume.spec.claimRef?.namespace}/${volume.spec.claimRef?.name}`;
+    pathsByClaim.set(claim, (pathsByClaim.get(claim) ?? []).concat(nodePath(volume) ?? []));
   }
-  return pods;
+  return objectsIn<Persisted<Pod>>(entries, collections.pods).flatMap(({ metadata, spec }) => {
+    const paths = (spec.volumes ?? []).flatMap(({ name, ephemeral, persistentVolumeClaim, hostPath }) => {
+      const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata.name}-${name}`;
+      return (claim === undefined ? hostPath?.path : pathsByClaim.get(`${metadata.namespace}/${claim}`)) ?? [];
+    });
+    return paths.map((path) => ({ uid: metadata.uid, path }));
+  });
+}
+
+/** Returns the UIDs of the pods that mount one of the directories, or a part of it. */
+export function findPodsUsing(directories: readonly string[], entries: StoreEntries): readonly string[] {
+  const mounts = listMountedPaths(entries);
+  return mounts
+    .filter(({ path }) => directories.some((directory) => isAtOrBelow(path, directory)))
+    .map(({ uid }) => uid);
 }
 
 /**
@@ -32,21 +46,15 @@ function provisioningTimeMs({ metadata, spec, status }: PersistentVolume, path: 
 }
 
 export function listVolumeDirectories(entries: StoreEntries): readonly VolumeDirectory[] {
-  const pods = podsByClaim(entries);
+  const mounts = listMountedPaths(entries);
   return objectsIn<PersistentVolume>(entries, collections.volumes).flatMap((volume) => {
     const { spec } = volume;
-    const path = spec.local?.path ?? spec.hostPath?.path;
+    const path = nodePath(volume);
     const term = spec.nodeAffinity?.required?.nodeSelectorTerms[0];
     const node = (term?.matchExpressions ?? term?.matchFields)?.[0]?.values?.[0];
     if (path === undefined || node === undefined || !isVolumeDirectory(path)) return [];
-    return [
-      {
-        node,
-        path,
-        provisionedAtMs: provisioningTimeMs(volume, path),
-        pods: pods.get(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`) ?? [],
-      },
-    ];
+    const pods = mounts.filter((mount) => isAtOrBelow(mount.path, path)).map(({ uid }) => uid);
+    return [{ node, path, provisionedAtMs: provisioningTimeMs(volume, path), pods }];
   });
 }
 

@@ -4,6 +4,7 @@ import { ipFamily } from '../../../base/ip-address.ts';
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { PodPorts } from '../contracts.ts';
 import { collections, entriesIn, objectsIn, type StoreEntries, typedObject } from './object-store.ts';
 import { podsByUid } from './plan-pods.ts';
@@ -39,6 +40,18 @@ export function listUnreadyPods(saved: StoreEntries, live: StoreEntries): readon
     const reason = pod.status?.containerStatuses?.find(({ state }) => state?.waiting)?.state?.waiting?.reason;
     return [`${describeObject('pod', pod)} (${reason ?? 'not ready'})`];
   });
+}
+
+/** Throws if a pod that was ready has failed, and has no controller that would replace it. */
+export function requireNoFailedPod(saved: StoreEntries, live: StoreEntries): void {
+  for (const [key, entry] of live) {
+    const pod = typedObject<Pod>(entry);
+    const savedPod = typedObject<Pod>(saved.get(key));
+    if (pod?.status?.phase !== 'Failed' || (pod.metadata.ownerReferences ?? []).length > 0) continue;
+    if (savedPod === undefined || !isPodReady(savedPod) || !isPodActive(savedPod)) continue;
+    const fix = 'read its log; if it exits until another pod is up, give it the restartPolicy OnFailure or Always';
+    throw new ClusterError('command-failed', `${describeObject('pod', pod)} has failed after its restart`, fix);
+  }
 }
 
 function countReady({ status }: Replicated): number {

@@ -2,12 +2,20 @@ import { isMirrorPod } from '../../../api/pod.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { sameJsonExcept } from '../../../base/same-json.ts';
 import type { Persisted } from '../../../client/resource.ts';
+import type { CronJob } from '../../../generated/types/batch-v1.ts';
 import type { Lease } from '../../../generated/types/coordination-v1.ts';
-import type { Endpoints, Node, Pod } from '../../../generated/types/core-v1.ts';
+import type { Endpoints, Node, Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import { isHeldBy, restoredEndpoints, restoredEndpointSlice, restoredNode, restoredPod } from './live-fields.ts';
+import {
+  isHeldBy,
+  restoredEndpoints,
+  restoredEndpointSlice,
+  restoredNode,
+  restoredPod,
+  withoutMissedRuns,
+} from './live-fields.ts';
 import { collections, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
-import type { PlanInput, PodPlan, PodsByUid } from './plan-pods.ts';
+import { type PlanInput, type PodPlan, type PodsByUid, startingPods } from './plan-pods.ts';
 
 /** The keys with which API servers announce themselves. */
 const apiServerKeys = [
@@ -27,13 +35,17 @@ function edit<T>(entry: StoreEntry | undefined, change: (object: T) => T): Store
   return object === undefined ? entry : entry?.withObject(change(object) as JsonObject);
 }
 
-/** Says what each key must hold after a pass of a rollback. The pods that start again are absent until the end. */
+/** Says what each key must hold after a pass of a rollback. The returning pods are absent until the end. */
 export class WantedObjects {
   readonly #saved: StoreEntries;
   readonly #live: StoreEntries;
   readonly #pods: PodPlan;
   readonly #nodes: readonly string[];
-  constructor({ saved, live, inspections }: PlanInput, pods: PodPlan) {
+  readonly #restartPods: boolean;
+  readonly #nowMs: number;
+  constructor({ saved, live, inspections, restartPods }: PlanInput, pods: PodPlan, nowMs: number) {
+    this.#restartPods = restartPods;
+    this.#nowMs = nowMs;
     this.#saved = saved;
     this.#live = live;
     this.#pods = pods;
@@ -51,12 +63,27 @@ export class WantedObjects {
     if (key.startsWith(collections.nodes)) return this.#node(saved, live);
     if (key.startsWith(collections.leases)) return this.#lease(saved, live);
     if (key.startsWith(collections.endpointSlices)) {
-      return edit<EndpointSlice>(saved, (slice) => restoredEndpointSlice(slice, this.#pods));
+      return edit<EndpointSlice>(saved, (slice) => {
+        const { namespace, labels } = slice.metadata;
+        return restoredEndpointSlice(slice, this.#podsBehind(`${namespace}/${labels?.['kubernetes.io/service-name']}`));
+      });
     }
     if (key.startsWith(collections.endpoints)) {
-      return edit<Endpoints>(saved, (endpoints) => restoredEndpoints(endpoints, this.#pods));
+      const pods = this.#podsBehind(key.slice(collections.endpoints.length));
+      return edit<Endpoints>(saved, (endpoints) => restoredEndpoints(endpoints, pods));
+    }
+    if (this.#restartPods && key.startsWith(collections.cronJobs)) {
+      return edit<CronJob>(saved, (cronJob) => withoutMissedRuns(cronJob, this.#nowMs));
     }
     return saved;
+  }
+
+  /** The members of a replicated store look each other up while they start, in a Service that lists unready pods. */
+  #podsBehind(serviceId: string): PodPlan {
+    const service = typedObject<Service>(this.#saved.get(collections.services + serviceId));
+    if (service?.spec.publishNotReadyAddresses !== true) return this.#pods;
+    const { survivors, restarting } = this.#pods;
+    return { ...this.#pods, survivors: new Map([...survivors, ...restarting]), restarting: new Map() };
   }
 
   /** kube-controller-manager creates such a ServiceAccount when it first needs it, and then keeps its token. */
@@ -68,6 +95,8 @@ export class WantedObjects {
   #pod(saved: StoreEntry | undefined, live: StoreEntry | undefined): StoreEntry | undefined {
     const livePod = typedObject<Persisted<Pod>>(live);
     if (livePod === undefined || isMirrorPod(livePod)) return live;
+    const restarting = this.#pods.restarting.get(livePod.metadata.uid);
+    if (restarting !== undefined) return edit<Pod>(saved, () => restarting);
     if (!this.#pods.survivors.has(livePod.metadata.uid)) return undefined;
     return edit<Pod>(saved, (pod) => restoredPod(pod, livePod));
   }
@@ -85,7 +114,7 @@ export class WantedObjects {
     // A leader that loses its Lease exits.
     if (hasNamespace && isHeldBy(liveLease, [...this.#nodes, ...podNames(this.#pods.survivors)])) return live;
     // A pod that starts again has a new identity, and would wait for its own Lease to expire.
-    if (isHeldBy(savedLease, podNames(this.#pods.returning))) {
+    if (isHeldBy(savedLease, podNames(startingPods(this.#pods)))) {
       return edit<Lease>(saved, (lease) => ({ ...lease, spec: { ...lease.spec, holderIdentity: '' } }));
     }
     const liveSpec = liveLease?.spec;

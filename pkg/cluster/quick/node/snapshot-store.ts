@@ -13,8 +13,9 @@ import { CheckpointFiles } from '../../checkpoint/objects/checkpoint-files.ts';
 import { type CheckpointStorage, MemoryCheckpoints } from '../../checkpoint/objects/checkpoint-storage.ts';
 import { MemoryObjectStore } from '../../checkpoint/objects/memory-store.ts';
 import { ObjectSession } from '../../checkpoint/objects/object-session.ts';
-import { rollBack } from '../../checkpoint/roll-back.ts';
+import { rollBack, type RollbackOptions } from '../../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../../checkpoint/take-checkpoint.ts';
+import type { SnapshotOptions } from '../../contracts/workload-cluster.ts';
 import { checkpointPaths } from '../../state/node-disk.ts';
 
 /** The snapshot that a reset restores. */
@@ -36,11 +37,13 @@ export class SnapshotStore {
   readonly #snapshots = new MemoryCheckpoints();
   readonly #turns = new KeyedMutex();
   readonly #stuckPods = new Set<string>();
+  readonly #silently: RollbackOptions;
   #cri: CriClient | undefined;
   #count = 0;
   constructor(deps: SnapshotStoreDependencies) {
     this.#deps = deps;
     this.#store = new MemoryObjectStore(deps.storage);
+    this.#silently = { clock: deps.clock, progress: () => undefined, note: () => undefined };
     const files = new CheckpointFiles(checkpointPaths.objects);
     this.agent = agentServer(agentSocket, {
       node: () => this.#nodeSession(checkpointPaths.volumes),
@@ -51,22 +54,22 @@ export class SnapshotStore {
 
   takeInitial({ withVolumes }: { readonly withVolumes: boolean }): Promise<void> {
     return this.#inSession(async (agents) => {
-      if (withVolumes) return takeCheckpoint(agents, initialState);
+      if (withVolumes) return takeCheckpoint(agents, initialState, this.#silently);
       await agents.objects.capture();
       await agents.objects.commit(initialState, { nodes: [this.#deps.nodeName], servedPorts: {} });
     });
   }
 
-  async take(): Promise<string> {
+  async take(options: SnapshotOptions = {}): Promise<string> {
     const name = String(++this.#count);
-    await this.#inSession((agents) => takeCheckpoint(agents, name));
+    await this.#inSession((agents) => takeCheckpoint(agents, name, { ...this.#silently, ...options }));
     return name;
   }
 
   /** Resolves with false for an unknown snapshot. */
   async restore(name: string): Promise<boolean> {
     if (!this.#snapshots.has(name)) return false;
-    await this.#inSession((agents) => rollBack(agents, name, { clock: this.#deps.clock, progress: () => undefined }));
+    await this.#inSession((agents) => rollBack(agents, name, this.#silently));
     return true;
   }
 

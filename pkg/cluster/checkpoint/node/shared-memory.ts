@@ -1,0 +1,28 @@
+/** The files in /dev/shm and the System V objects belong to a pod's sandbox, so they outlive its containers. */
+import { readlinkSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { attempt, ifMissing } from '../../../base/errors.ts';
+import { removeTree } from '../../../base/files/file-tree.ts';
+import { mountPoints } from '../../host/mount-points.ts';
+import { mustRun } from '../../host/run-command.ts';
+import { listPodProcesses } from './pod-processes.ts';
+
+function ipcNamespace(pid: number): string | undefined {
+  return attempt(() => readlinkSync(`/proc/${pid}/ns/ipc`));
+}
+
+/** It skips a sandbox with `hostIPC`, which has neither its own mount nor its own namespace. */
+export async function clearSharedMemory(sandboxIds: readonly string[]): Promise<void> {
+  const mounts = mountPoints().filter(({ path }) => path.endsWith('/shm'));
+  const processes = listPodProcesses();
+  for (const id of sandboxIds) {
+    const mount = mounts.find(({ path }) => path.includes(`/${id}/`));
+    if (mount === undefined) continue;
+    for (const name of await readdir(mount.path, 'buffer').catch(ifMissing([]))) {
+      await removeTree(Buffer.concat([Buffer.from(`${mount.path}/`), name]));
+    }
+    const pid = processes.find(({ containerId }) => containerId === id)?.pid;
+    if (pid === undefined || [undefined, ipcNamespace(process.pid)].includes(ipcNamespace(pid))) continue;
+    await mustRun('nsenter', [`--ipc=/proc/${pid}/ns/ipc`, 'ipcrm', '--all']);
+  }
+}

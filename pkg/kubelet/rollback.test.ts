@@ -1,0 +1,100 @@
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { must } from '../base/assert.ts';
+import { pods } from '../client/resources.ts';
+import { statusBeforeStart } from './pod/container-status.ts';
+import { KubeletRig } from './testing/kubelet-rig.ts';
+
+let rig: KubeletRig;
+let uid: string;
+
+const rollback = () => must(rig.kubelet.parts.rollback, 'the kubelet has an API server');
+const webStatus = () => must(rig.pod('web')?.status?.containerStatuses?.[0], 'the pod has a status');
+
+async function finish(call: Promise<void>) {
+  let isSettled = false;
+  void Promise.allSettled([call]).then(() => (isSettled = true));
+  await rig.until('the call returns', () => isSettled);
+  await call;
+}
+
+async function clearWeb(restartCount = 0) {
+  await finish(rollback().holdStarts());
+  await finish(rollback().clearPods([uid]));
+  const containerStatuses = [statusBeforeStart({ ...webStatus(), restartCount })];
+  rig.server.change(pods, 'default/web', (pod) => ({ ...pod, status: { phase: 'Pending', containerStatuses } }));
+}
+
+async function crashWeb() {
+  const { containerID } = webStatus();
+  rig.runtime.exit('web', 1);
+  await rig.until('it runs again', () => rig.isReady('web') && webStatus().containerID !== containerID);
+}
+
+beforeEach(async () => {
+  rig = new KubeletRig();
+  await rig.start();
+  rig.run('web', { volumes: [{ name: 'cache', emptyDir: {} }] });
+  await rig.until('it is ready', () => rig.isReady('web'));
+  uid = String(rig.pod('web')?.metadata.uid);
+});
+afterEach(() => rig.end());
+
+test('nothing starts during a hold, and everything does when the rollback dies', async () => {
+  await finish(rollback().holdStarts());
+  rig.run('new');
+  rig.runtime.exit('web', 1);
+  await rig.advanceSeconds(5);
+  expect(rig.runtime.running).toEqual([]);
+  expect(readdirSync(path.join(rig.directory, 'pods'))).toEqual([uid]);
+  await finish(rollback().end());
+  await rig.until('both run', () => rig.runtime.running.length === 2);
+});
+
+test('a pod terminates during a hold', async () => {
+  await finish(rollback().holdStarts());
+  await rig.delete('web');
+  await rig.until('it is gone', () => rig.pod('web') === undefined);
+});
+
+test('a cleared pod keeps its sandbox, and has new volumes, new logs and the restart count of its object', async () => {
+  const trace = path.join(rig.directory, 'pods', uid, 'volumes/kubernetes.io~empty-dir/cache/trace');
+  writeFileSync(trace, '');
+  await crashWeb();
+  await crashWeb();
+  await clearWeb(1);
+  await rig.advanceSeconds(2);
+  expect(rig.runtime.named('web')).toEqual([]);
+  await finish(rollback().releaseStarts([]));
+  await rig.until('it is ready', () => rig.isReady('web'));
+  expect(rig.runtime.sandboxConfigs).toHaveLength(1);
+  expect(existsSync(trace)).toBe(false);
+  expect(readdirSync(path.join(rig.directory, 'logs', `default_web_${uid}`, 'web'))).toEqual(['1.log']);
+  expect(webStatus().restartCount).toBe(1);
+  expect(webStatus().lastState).toEqual({});
+});
+
+test('a cleared pod whose sandbox has died gets another', async () => {
+  await finish(rollback().holdStarts());
+  rig.runtime.loseSandboxes();
+  await clearWeb();
+  await finish(rollback().end());
+  await rig.until('it is ready', () => rig.isReady('web'));
+  expect(webStatus().restartCount).toBe(0);
+});
+
+test('exits leave no trace until the rollback ends', async () => {
+  await clearWeb();
+  await finish(rollback().releaseStarts([uid]));
+  await rig.until('it is ready', () => rig.isReady('web'));
+  for (let count = 0; count < 3; count++) await crashWeb();
+  expect(await rollback().isRetrying()).toBe(true);
+  expect(webStatus().restartCount).toBe(0);
+  expect(webStatus().lastState).toEqual({});
+  await rig.advanceSeconds(5);
+  expect(await rollback().isRetrying()).toBe(false);
+  await finish(rollback().end());
+  await crashWeb();
+  expect(webStatus().restartCount).toBe(1);
+  expect(rig.events.filter((event) => event.startsWith('BackOff'))).toEqual([]);
+});

@@ -1,0 +1,85 @@
+import { type Clock, sleep } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { formatPod } from '../contracts/labels.ts';
+import type { KubeletCalls } from '../contracts/rollback-calls.ts';
+import type { ClaimDirectories } from '../volumes/claim-directories.ts';
+import type { ApiSession } from './api-session.ts';
+import type { PodRecords } from './pod-records.ts';
+import type { PodWorkers } from './pod-workers.ts';
+import type { StartRetries } from './start-retries.ts';
+
+const pollMs = 5;
+/** How long to wait until one more pod has been cleared. */
+const clearMsMax = 60_000;
+
+export interface KubeletRollbackDeps {
+  readonly clock: Clock;
+  readonly nodeName: string;
+  readonly session: Pick<ApiSession, 'catchUp'>;
+  readonly workers: Pick<PodWorkers, 'hold' | 'clear' | 'release'>;
+  readonly records: PodRecords;
+  readonly startRetries: StartRetries;
+  readonly claimDirectories: Pick<ClaimDirectories, 'settled'>;
+}
+
+/** The kubelet's part in a rollback. */
+export class KubeletRollback implements KubeletCalls {
+  readonly #deps: KubeletRollbackDeps;
+  #isHolding = false;
+  constructor(deps: KubeletRollbackDeps) {
+    this.#deps = deps;
+  }
+
+  async holdStarts(): Promise<void> {
+    await this.#catchUp();
+    this.#isHolding = true;
+    this.#deps.workers.hold();
+    await this.#deps.claimDirectories.settled();
+  }
+
+  async clearPods(uids: readonly string[]): Promise<void> {
+    const { workers, records, clock, nodeName } = this.#deps;
+    for (const uid of uids) workers.clear(uid);
+    for (const uid of uids) {
+      const deadlineMs = clock.monotonicMs() + clearMsMax;
+      for (let record = records.get(uid); record?.restart === 'requested'; record = records.get(uid)) {
+        if (clock.monotonicMs() > deadlineMs) {
+          throw new Error(`the kubelet of ${nodeName} cannot remove the containers of ${formatPod(record.pod)}`);
+        }
+        await sleep(clock, pollMs);
+      }
+    }
+  }
+
+  async releaseStarts(retriedPods: readonly string[]): Promise<void> {
+    this.#deps.startRetries.select(retriedPods);
+    await this.#release();
+  }
+
+  async isRetrying(): Promise<boolean> {
+    return this.#deps.startRetries.isRetrying();
+  }
+
+  /** Call this when the rollback has finished or died. It never rejects. */
+  async end(): Promise<void> {
+    this.#deps.startRetries.select([]);
+    if (this.#isHolding) await this.#release().catch(() => undefined);
+  }
+
+  async #release(): Promise<void> {
+    try {
+      // A watch that is behind would start a pod that the rollback has deleted.
+      await this.#catchUp();
+    } finally {
+      this.#isHolding = false;
+      this.#deps.workers.release();
+    }
+  }
+
+  async #catchUp(): Promise<void> {
+    const { session, nodeName } = this.#deps;
+    await session.catchUp().catch((cause: unknown) => {
+      throw new Error(`the kubelet of ${nodeName} cannot reach the API server: ${errorMessage(cause)}`, { cause });
+    });
+  }
+}
