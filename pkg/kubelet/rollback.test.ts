@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../base/assert.ts';
-import { pods } from '../client/resources.ts';
+import { noteRollback } from '../base/rollbacks.ts';
+import { configMaps, pods } from '../client/resources.ts';
 import { statusBeforeStart } from './pod/container-status.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
@@ -97,4 +98,27 @@ test('exits leave no trace until the rollback ends', async () => {
   await crashWeb();
   expect(webStatus().restartCount).toBe(1);
   expect(rig.events.filter((event) => event.startsWith('BackOff'))).toEqual([]);
+});
+
+test('a pod does not start with an object that was cached before the rollback', async () => {
+  const { objects } = rig.kubelet.parts;
+  const metadata = { namespace: 'default', name: 'web' };
+  rig.server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { color: 'red' } });
+  await objects.configMap('default', 'web', 300);
+  rig.server.change(configMaps, 'default/web', (configMap) => ({ ...configMap, data: { color: 'blue' } }));
+  noteRollback();
+  expect((await objects.configMap('default', 'web', 300))?.data).toEqual({ color: 'blue' });
+});
+
+test('the disk pressure of a test does not keep pods from returning', async () => {
+  const { diskBytes } = rig.free;
+  rig.free.diskBytes = 0;
+  await rig.until('the pod is evicted', () => rig.pod('web')?.status?.phase === 'Failed');
+  await finish(rollback().holdStarts());
+  rig.free.diskBytes = diskBytes;
+  rig.run('returning');
+  noteRollback();
+  await finish(rollback().releaseStarts([]));
+  await rig.advanceSeconds(3);
+  expect(rig.isReady('returning')).toBe(true);
 });

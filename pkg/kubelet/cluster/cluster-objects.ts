@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode, ignoreCodes } from '../../client/client-error.ts';
 import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
@@ -65,8 +66,8 @@ export class ClusterObjects {
   #client: ApiClient | undefined;
   #services: (() => readonly Service[]) | undefined;
   #followed: Pick<WatchedObjects, 'read'> | undefined;
-  readonly #kept = new Map<string, Kept<unknown>>();
-  readonly #tokens = new Map<string, ServiceAccountToken>();
+  readonly #kept = new UntilRollback(() => new Map<string, Kept<unknown>>());
+  readonly #tokens = new UntilRollback(() => new Map<string, ServiceAccountToken>());
   constructor(clock: Clock) {
     this.#clock = clock;
   }
@@ -155,12 +156,12 @@ export class ClusterObjects {
     const client = this.#client;
     if (client === undefined) return Promise.reject(new KubeletError('configError', 'no API server is configured'));
     const nowMs = this.#clock.monotonicMs();
-    const kept = this.#kept.get(key) as Kept<T> | undefined;
+    const kept = this.#kept.value.get(key) as Kept<T> | undefined;
     if (kept !== undefined && nowMs - kept.atMs <= ageMsMax) return kept.value;
     const options = kept?.last === undefined ? {} : { deadlineMs: refetchMsMax };
     const value = client.get(resource, object, options).catch((err: unknown) => {
       if (!hasCode(err, 'notFound') && kept?.last !== undefined) return kept.last;
-      if (this.#kept.get(key) === entry) this.#kept.delete(key);
+      if (this.#kept.value.get(key) === entry) this.#kept.value.delete(key);
       if (hasCode(err, 'notFound')) return undefined;
       throw err;
     });
@@ -171,9 +172,9 @@ export class ClusterObjects {
       },
       () => undefined,
     );
-    if (this.#kept.size >= objectsMax) this.#kept.delete(this.#kept.keys().next().value as string);
-    this.#kept.delete(key);
-    this.#kept.set(key, entry);
+    if (this.#kept.value.size >= objectsMax) this.#kept.value.delete(this.#kept.value.keys().next().value as string);
+    this.#kept.value.delete(key);
+    this.#kept.value.set(key, entry);
     return value;
   }
 
@@ -197,7 +198,7 @@ export class ClusterObjects {
     const account = pod.spec.serviceAccountName ?? 'default';
     const key = `${podUid(pod)}/${accountUid ?? account}/${audience ?? ''}/${expirationSeconds}`;
     const nowMs = this.#clock.nowMs();
-    const old = this.#tokens.get(key);
+    const old = this.#tokens.value.get(key);
     if (
       old !== undefined &&
       nowMs < old.madeMs + Math.min(tokenRefreshMsMax, (old.expiresMs - old.madeMs) * tokenRefreshShare)
@@ -227,7 +228,7 @@ export class ClusterObjects {
         madeMs: nowMs,
         expiresMs: Date.parse(response.status?.expirationTimestamp ?? '') || nowMs + expirationSeconds * 1000,
       };
-      this.#tokens.set(key, token);
+      this.#tokens.value.set(key, token);
       return token;
     } catch (err) {
       if (old !== undefined && nowMs < old.expiresMs && !hasCode(err, 'notFound')) return old;
@@ -236,6 +237,6 @@ export class ClusterObjects {
   }
 
   forgetPod(uid: string): void {
-    for (const key of this.#tokens.keys()) if (key.startsWith(`${uid}/`)) this.#tokens.delete(key);
+    for (const key of this.#tokens.value.keys()) if (key.startsWith(`${uid}/`)) this.#tokens.value.delete(key);
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { ObjectReference, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import {
   configMirrorAnnotation,
@@ -33,7 +34,7 @@ export class PodEvents {
   /** The Node's UID, once it is known. Until then, and before 1.37, events have the node's name in its place. */
   nodeUid: string | undefined;
   readonly #clock: Clock;
-  readonly #lastSent = new Map<string, number>();
+  readonly #lastSent = new UntilRollback(() => new Map<string, number>());
   constructor(clock: Clock) {
     this.#clock = clock;
   }
@@ -70,9 +71,9 @@ export class PodEvents {
   containerWaits(pod: Pod, container: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
     const key = `${podUid(pod)}/${container}/${reason}/${message.slice(0, keyMessageLengthMax)}`;
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - (this.#lastSent.get(key) ?? -Infinity) < waitEventMs) return;
-    if (this.#lastSent.size >= lastSentMax) this.#lastSent.clear();
-    this.#lastSent.set(key, nowMs);
+    if (nowMs - (this.#lastSent.value.get(key) ?? -Infinity) < waitEventMs) return;
+    if (this.#lastSent.value.size >= lastSentMax) this.#lastSent.value.clear();
+    this.#lastSent.value.set(key, nowMs);
     this.container(pod, container, type, reason, message);
   }
   claim({ metadata }: PersistentVolumeClaim, type: 'Normal' | 'Warning', reason: string, message: string): void {

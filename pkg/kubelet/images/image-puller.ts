@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { formatGoDurationMs } from '../../base/duration.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import { untilAborted } from '../../base/signals.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
@@ -95,7 +96,7 @@ export class ImagePuller {
   readonly #clock: Clock;
   readonly #events: PodEvents;
   readonly #parallelMax: number;
-  readonly #backoff = new CrashBackoff(10_000, 300_000);
+  readonly #backoff = new UntilRollback(() => new CrashBackoff(10_000, 300_000));
   readonly #pulling = new Map<string, Pulling>();
   readonly #waiting: (() => void)[] = [];
   readonly #pullingMs = new Map<string, number>();
@@ -205,12 +206,12 @@ export class ImagePuller {
     }
   }
 
-  #failedAt = new Map<string, { readonly atMs: number; readonly message: string }>();
+  readonly #failedAt = new UntilRollback(() => new Map<string, { readonly atMs: number; readonly message: string }>());
 
   #assertNoBackoff(pod: Pod, container: Container, key: string, image: string): void {
-    const failed = this.#failedAt.get(key);
+    const failed = this.#failedAt.value.get(key);
     if (failed === undefined) return;
-    const waitMs = this.#backoff.remainingMs(key, failed.atMs, this.#clock.nowMs());
+    const waitMs = this.#backoff.value.remainingMs(key, failed.atMs, this.#clock.nowMs());
     if (waitMs === 0) return;
     this.#events.containerWaits(pod, container.name, 'Normal', 'BackOff', `Back-off pulling image "${image}"`);
     throw new ImageError('ImagePullBackOff', `Back-off pulling image "${image}": ${failed.message}`, {
@@ -255,7 +256,7 @@ export class ImagePuller {
         'Pulled',
         `Successfully pulled image "${image}" in ${took} (${total} including waiting).${size}`,
       );
-      this.#failedAt.delete(key);
+      this.#failedAt.value.delete(key);
       this.#onPulled();
       return now === undefined ? { ref, uid: undefined, username: '' } : pullable(now);
     } catch (err) {
@@ -268,8 +269,8 @@ export class ImagePuller {
       const advice = noConnection.test(cause) ? await this.#hostImages?.connectionAdvice() : undefined;
       const text = advice === undefined ? cause : `${cause}; ${advice}`;
       const [reason, message] = pullFailure(image, text);
-      this.#backoff.next(key, nowMs, nowMs);
-      this.#failedAt.set(key, { atMs: nowMs, message: `${reason}: ${message}` });
+      this.#backoff.value.next(key, nowMs, nowMs);
+      this.#failedAt.value.set(key, { atMs: nowMs, message: `${reason}: ${message}` });
       this.#events.container(pod, container.name, 'Warning', 'Failed', `Failed to pull image "${image}": ${text}`);
       throw new ImageError(reason, message, { cause: err });
     } finally {
@@ -368,8 +369,8 @@ export class ImagePuller {
 
   forgetPod(uid: string): void {
     this.#pullingMs.delete(uid);
-    this.#backoff.forget(`${uid}/`);
-    for (const key of this.#failedAt.keys()) if (key.startsWith(`${uid}/`)) this.#failedAt.delete(key);
+    this.#backoff.value.forget(`${uid}/`);
+    for (const key of this.#failedAt.value.keys()) if (key.startsWith(`${uid}/`)) this.#failedAt.value.delete(key);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import {
   type PressureKind,
   pressureKinds,
@@ -27,8 +28,8 @@ export class NodePressure {
   readonly #clock: Clock;
   readonly #thresholds: readonly Threshold[];
   readonly #transitionMs: number;
-  readonly #passedSinceMs = new Map<Threshold, number>();
-  readonly #lastMs = new Map<PressureKind, number>();
+  readonly #passedSinceMs = new UntilRollback(() => new Map<Threshold, number>());
+  readonly #lastMs = new UntilRollback(() => new Map<PressureKind, number>());
   #starved: readonly Threshold[] = [];
   constructor(clock: Clock, limits: readonly Threshold[], transitionMs: number) {
     this.#clock = clock;
@@ -44,16 +45,16 @@ export class NodePressure {
         isPassed(threshold, supplies) || (this.#starved.includes(threshold) && !isOver(threshold, supplies)),
     );
     for (const threshold of this.#thresholds) {
-      if (!passed.includes(threshold)) this.#passedSinceMs.delete(threshold);
-      else if (!this.#passedSinceMs.has(threshold)) this.#passedSinceMs.set(threshold, nowMs);
+      if (!passed.includes(threshold)) this.#passedSinceMs.value.delete(threshold);
+      else if (!this.#passedSinceMs.value.has(threshold)) this.#passedSinceMs.value.set(threshold, nowMs);
     }
-    for (const { signal } of passed) this.#lastMs.set(signals[signal].pressure, nowMs);
+    for (const { signal } of passed) this.#lastMs.value.set(signals[signal].pressure, nowMs);
     this.#starved = passed.filter(
-      (threshold) => nowMs - (this.#passedSinceMs.get(threshold) ?? nowMs) >= threshold.graceMs,
+      (threshold) => nowMs - (this.#passedSinceMs.value.get(threshold) ?? nowMs) >= threshold.graceMs,
     );
     const holds = (kind: PressureKind): boolean =>
       passed.some(({ signal }) => signals[signal].pressure === kind) ||
-      nowMs - (this.#lastMs.get(kind) ?? -Infinity) < this.#transitionMs;
+      nowMs - (this.#lastMs.value.get(kind) ?? -Infinity) < this.#transitionMs;
     return {
       pressure: Object.fromEntries(pressureKinds.map((kind) => [kind, holds(kind)])) as Pressure,
       starved: this.#starved,

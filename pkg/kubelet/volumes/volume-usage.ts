@@ -1,5 +1,6 @@
 import { stat, statfs } from 'node:fs/promises';
 import { type Clock, endsWithin } from '../../base/clock.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { diskAmount } from '../observed/pod-meter.ts';
 
@@ -71,7 +72,7 @@ export class VolumeUsage {
   readonly #periodMs: number;
   readonly #measure: (directory: string) => Promise<FileSystemUsage>;
   /** Undefined for a volume that could not be measured. */
-  #known = new Map<string, FileSystemUsage | undefined>();
+  readonly #known = new UntilRollback(() => new Map<string, FileSystemUsage | undefined>());
   /** -Infinity: not measured yet. */
   #measuredAtMs = -Infinity;
   #running: Promise<void> | undefined;
@@ -84,19 +85,20 @@ export class VolumeUsage {
   /** Returns the volumes whose usage is known. Never rejects. */
   async of<Volume extends MountedVolume>(volumes: readonly Volume[]): Promise<readonly (Volume & FileSystemUsage)[]> {
     const isDue = this.#clock.monotonicMs() - this.#measuredAtMs >= this.#periodMs;
-    if (this.#running === undefined && (isDue || volumes.some(({ directory }) => !this.#known.has(directory))))
+    if (this.#running === undefined && (isDue || volumes.some(({ directory }) => !this.#known.value.has(directory))))
       this.#running = this.#measureAll([...new Set(volumes.map(({ directory }) => directory))]);
     if (this.#running !== undefined) await endsWithin(this.#clock, timeoutMs, this.#running);
     return volumes.flatMap((volume) => {
-      const usage = this.#known.get(volume.directory);
+      const usage = this.#known.value.get(volume.directory);
       return usage === undefined ? [] : [{ ...volume, ...usage }];
     });
   }
 
   async #measureAll(directories: readonly string[]): Promise<void> {
-    for (const directory of this.#known.keys()) if (!directories.includes(directory)) this.#known.delete(directory);
+    for (const directory of this.#known.value.keys())
+      if (!directories.includes(directory)) this.#known.value.delete(directory);
     for (const directory of directories)
-      this.#known.set(directory, await this.#measure(directory).catch(() => undefined));
+      this.#known.value.set(directory, await this.#measure(directory).catch(() => undefined));
     this.#measuredAtMs = this.#clock.monotonicMs();
     this.#running = undefined;
   }

@@ -2,6 +2,8 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { formatPod } from '../contracts/labels.ts';
 import type { KubeletCalls } from '../contracts/rollback-calls.ts';
+import type { PressureWatch } from '../eviction/pressure-watch.ts';
+import type { NodeAgent } from '../node/node-agent.ts';
 import type { ClaimDirectories } from '../volumes/claim-directories.ts';
 import type { ApiSession } from './api-session.ts';
 import type { PodRecords } from './pod-records.ts';
@@ -17,6 +19,8 @@ export interface KubeletRollbackDeps {
   readonly nodeName: string;
   readonly session: Pick<ApiSession, 'catchUp'>;
   readonly workers: Pick<PodWorkers, 'hold' | 'clear' | 'release'>;
+  readonly pressures: Pick<PressureWatch, 'pressure' | 'look'>;
+  readonly agent: Pick<NodeAgent, 'reportSoon'>;
   readonly records: PodRecords;
   readonly startRetries: StartRetries;
   readonly claimDirectories: Pick<ClaimDirectories, 'settled'>;
@@ -70,10 +74,18 @@ export class KubeletRollback implements KubeletCalls {
     try {
       // A watch that is behind would start a pod that the rollback has deleted.
       await this.#catchUp();
+      await this.#updatePressure();
     } finally {
       this.#isHolding = false;
       this.#deps.workers.release();
     }
+  }
+
+  /** A test may have filled the disk or the memory, and a node under pressure would reject the returning pods. */
+  async #updatePressure(): Promise<void> {
+    const { pressures, agent } = this.#deps;
+    if (!Object.values(pressures.pressure).includes(true)) return;
+    if ((await pressures.look()).isNews) agent.reportSoon();
   }
 
   async #catchUp(): Promise<void> {
