@@ -35,6 +35,8 @@ export interface EncryptionDeps {
   readonly signal: AbortSignal;
 }
 
+type ProviderDeps = Pick<EncryptionDeps, 'clock' | 'logger' | 'random'>;
+
 /** Interval between reads of the file when reloading is enabled. */
 const reloadMs = 10_000;
 /**
@@ -145,7 +147,7 @@ export class ConfiguredEncryption implements Encryption {
   }
 }
 
-async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
+async function parseConfig(text: string): Promise<readonly ResourceEncryption[]> {
   const { readYaml, rejectRepeatedKeys } = await import('../../../api/yaml/read-yaml.ts');
   let parsed: unknown;
   try {
@@ -153,9 +155,19 @@ async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
   } catch (err) {
     throw new EncryptionError('badConfig', `encryption configuration: ${withoutSourceExcerpt(err).message}`);
   }
+  return readEncryptionConfig(parsed);
+}
+
+/** Decrypts the values of any resource with the keys that are in a configuration. It calls no KMS plugin. */
+export async function openLocalKeys(text: string, deps: ProviderDeps): Promise<Pick<Transformer, 'decrypt'>> {
+  const providers = (await parseConfig(text)).flatMap((entry) => entry.providers).filter(({ kind }) => kind !== 'kms');
+  return new PrefixTransformers(await Promise.all(providers.map((provider) => build(provider, [], deps))));
+}
+
+async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
   const plugins: KmsTransformer[] = [];
   const entries = await Promise.all(
-    readEncryptionConfig(parsed).map(async ({ resources, providers }: ResourceEncryption) => ({
+    (await parseConfig(text)).map(async ({ resources, providers }: ResourceEncryption) => ({
       resources,
       transformer: new PrefixTransformers(
         await Promise.all(providers.map((provider) => build(provider, plugins, deps))),
@@ -169,7 +181,7 @@ async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
 async function build(
   provider: EncryptionProvider,
   plugins: KmsTransformer[],
-  deps: EncryptionDeps,
+  deps: ProviderDeps,
 ): Promise<PrefixedTransformer> {
   const { random } = deps;
   switch (provider.kind) {

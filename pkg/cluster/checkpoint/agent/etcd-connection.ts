@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { ServiceDependencies } from '../../../base/lifecycle.ts';
+import { openLocalKeys } from '../../../apiserver/storage/encryption/encryption.ts';
+import type { ClientDependencies } from '../../../client/api-client.ts';
 import { EtcdClient } from '../../../etcd/client/etcd-client.ts';
 import { notRunningError } from '../../contracts/cluster-error.ts';
 import { readValue } from '../../host/proc.ts';
@@ -9,9 +10,9 @@ import { EtcdObjectStore } from '../objects/etcd-store.ts';
 
 /** Reaches etcd with the flags and the files of the API server that runs on this node. */
 export class EtcdConnection {
-  readonly #deps: ServiceDependencies;
+  readonly #deps: ClientDependencies;
   #current: { readonly settings: string; readonly client: EtcdClient; readonly store: EtcdObjectStore } | undefined;
-  constructor(deps: ServiceDependencies) {
+  constructor(deps: ClientDependencies) {
     this.#deps = deps;
   }
 
@@ -30,6 +31,8 @@ export class EtcdConnection {
     const settings = `${pid} ${fingerprint}`;
     if (this.#current?.settings === settings) return this.#current.store;
 
+    // The API server keeps its keys if the file becomes invalid.
+    const keys = encryption && (await openLocalKeys(encryption.toString(), this.#deps).catch(() => undefined));
     await this.#current?.client.close();
     const [ca, cert, key] = await Promise.all(['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map(fileFlag));
     const client = new EtcdClient({
@@ -37,7 +40,7 @@ export class EtcdConnection {
       endpoints: flag('etcd-servers')?.split(',') ?? [],
       ...(ca && cert && key && { tls: { ca, cert, key } }),
     });
-    const store = new EtcdObjectStore(client, flag('etcd-prefix') ?? '/registry', fingerprint);
+    const store = new EtcdObjectStore(client, flag('etcd-prefix') ?? '/registry', fingerprint, keys);
     this.#current = { settings, client, store };
     return store;
   }

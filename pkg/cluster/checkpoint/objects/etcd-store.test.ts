@@ -1,6 +1,12 @@
+import { aesGcm } from '../../../apiserver/storage/encryption/aes.ts';
+import { openLocalKeys } from '../../../apiserver/storage/encryption/encryption.ts';
+import { VirtualClock } from '../../../base/clock.ts';
+import { silentLogger } from '../../../base/log.ts';
+import { SeededRandom } from '../../../base/random.ts';
 import type { RangeRequest, Txn } from '../../../etcd/client/requests.ts';
 import { EtcdObjectStore } from './etcd-store.ts';
 import type { StoreChange } from './object-store.ts';
+import { planRollback } from './plan-rollback.ts';
 
 let values: Map<string, Buffer>;
 let store: EtcdObjectStore;
@@ -67,4 +73,30 @@ test('values are compared by their content, and encrypted ones by their bytes', 
 test('a changed object is encoded', () => {
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { color: 'red' } };
   expect(store.decode('a', entry('a').withObject(object).encode()).object).toMatchObject(object);
+});
+
+test.each([
+  ['was edited', 'aesgcm:v1', 'saved', ['put']],
+  ['was replaced', 'aesgcm:v1', 'other', ['delete', 'put']],
+  ['has its key in a KMS plugin', 'kms:v2', 'saved', ['delete', 'put']],
+])('no update changes the UID of an encrypted object that %s', async (_, provider, liveUid, expected) => {
+  const deps = { clock: new VirtualClock(), logger: silentLogger, random: new SeededRandom(1) };
+  const key = Buffer.alloc(32, 1);
+  const providers = [{ aesgcm: { keys: [{ name: 'first', secret: key.toString('base64') }] } }];
+  const resources = [{ resources: ['secrets'], providers }];
+  const config = JSON.stringify({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'EncryptionConfiguration',
+    resources,
+  });
+  store = new EtcdObjectStore({ range, txn }, '/registry', 'etcd', await openLocalKeys(config, deps));
+  const entriesWith = (uid: string) => {
+    const plain = Buffer.from(JSON.stringify({ metadata: { uid } }));
+    const encrypted = aesGcm(key, deps.random).encrypt(plain, '/registry/secrets/a');
+    const value = Buffer.concat([Buffer.from(`k8s:enc:${provider}:first:`), encrypted]);
+    return new Map([['secrets/a', store.decode('secrets/a', value)]]);
+  };
+  const input = { store, inspections: [], restartPods: false, previous: undefined };
+  const { changes } = planRollback({ ...input, saved: entriesWith('saved'), live: entriesWith(liveUid) }, 0);
+  expect(changes.map(({ type }) => type)).toEqual(expected);
 });

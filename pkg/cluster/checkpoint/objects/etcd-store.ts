@@ -1,3 +1,4 @@
+import type { Transformer } from '../../../apiserver/storage/encryption/transformer.ts';
 import { sameContent } from '../../../apiserver/storage/keys.ts';
 import type { StorageResource } from '../../../apiserver/storage/storage.ts';
 import { createValueCodec } from '../../../apiserver/storage/value-codec.ts';
@@ -72,10 +73,17 @@ export class EtcdObjectStore implements ObjectStore {
   readonly fingerprint: string;
   readonly #client: Pick<EtcdClient, 'range' | 'txn'>;
   readonly #prefix: string;
+  readonly #keys: Pick<Transformer, 'decrypt'> | undefined;
   /** The entries of the last complete read, which keep their decoded objects. */
   #known: StoreEntries = new Map();
   /** `prefix` is the API server's --etcd-prefix. */
-  constructor(client: Pick<EtcdClient, 'range' | 'txn'>, prefix: string, fingerprint: string) {
+  constructor(
+    client: Pick<EtcdClient, 'range' | 'txn'>,
+    prefix: string,
+    fingerprint: string,
+    keys?: Pick<Transformer, 'decrypt'>,
+  ) {
+    this.#keys = keys;
     this.#client = client;
     this.#prefix = `${prefix}/`;
     this.fingerprint = fingerprint;
@@ -119,6 +127,11 @@ export class EtcdObjectStore implements ObjectStore {
     for (const success of inTransactions(operations)) {
       await this.#client.txn({ compare: [], success, failure: [] });
     }
+  }
+
+  decrypt(entry: StoreEntry): JsonObject | undefined {
+    const value = attempt(() => this.#keys?.decrypt(entry.encode(), this.#prefix + entry.key).plain);
+    return value && this.decode(entry.key, value).object;
   }
 
   decode(key: string, value: Buffer): StoreEntry {

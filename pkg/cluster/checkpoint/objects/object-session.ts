@@ -104,9 +104,10 @@ export class ObjectSession implements ObjectCalls {
     const { entries: saved, restartPods = false } = this.#checkpoint;
     const unheld = inspections.find(({ isHeld }) => isHeld !== true);
     if (restartPods && unheld !== undefined) throw cannotRestartPods(unheld.node);
-    const live = await this.#deps.store.read();
+    const { store, clock } = this.#deps;
+    const live = await store.read();
     const previous = this.#lastPlan;
-    this.#lastPlan = planRollback({ saved, live, inspections, restartPods, previous }, this.#deps.clock.nowMs());
+    this.#lastPlan = planRollback({ saved, live, inspections, store, restartPods, previous }, clock.nowMs());
     const { changes, podsToKill, restarting } = this.#lastPlan;
     for (const change of changes) this.#noteChange(change, live);
     return {

@@ -32,6 +32,8 @@ export interface ObjectStore {
   /** Applies the changes in their order. */
   write(changes: readonly StoreChange[]): Promise<void>;
   decode(key: string, value: Buffer): StoreEntry;
+  /** Returns the object of an encrypted entry, or undefined if only a KMS plugin has its key. */
+  decrypt?(entry: StoreEntry): JsonObject | undefined;
   /** Called once in each rollback. */
   trimHistory?(): Promise<void>;
 }

@@ -14,7 +14,7 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 import { isKubeletCondition } from '../../../kubelet/pod/conditions.ts';
 import { statusBeforeStart } from '../../../kubelet/pod/container-status.ts';
 import type { NodeInspection } from '../contracts.ts';
-import { collections, objectsIn, type StoreEntries } from './object-store.ts';
+import { collections, objectsIn, type ObjectStore, type StoreEntries } from './object-store.ts';
 import { configuresItsNetwork, isAddOn, isLabeledToKeepRunning, isNodePlugin, isStatelessAddOn } from './pod-roles.ts';
 import { findPodsUsing } from './pod-volumes.ts';
 
@@ -25,6 +25,7 @@ export interface PlanInput {
   readonly live: StoreEntries;
   /** They must be older than `live`, so that a pod without an object is known to have been deleted. */
   readonly inspections: readonly NodeInspection[];
+  readonly store: Pick<ObjectStore, 'decrypt'>;
   readonly restartPods: boolean;
   /** The plan of the previous pass. */
   readonly previous: PodPlan | undefined;

@@ -2,7 +2,7 @@
 import { must } from '../../../base/assert.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { ApiObject } from '../../../client/resource.ts';
-import { collections, type StoreChange, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
+import { collections, type StoreChange, type StoreEntries, type StoreEntry } from './object-store.ts';
 import { planPods, type PlanInput, type PodPlan } from './plan-pods.ts';
 import { WantedObjects } from './wanted-objects.ts';
 
@@ -13,10 +13,13 @@ export interface RollbackPlan extends PodPlan {
 }
 
 /** No watch of a real cluster sees an update that changes the UID, or that takes a deletion back. */
-function needsRecreation(wanted: StoreEntry, live: StoreEntry): boolean {
-  const wantedMetadata = typedObject<ApiObject>(wanted)?.metadata;
-  const liveMetadata = typedObject<ApiObject>(live)?.metadata;
-  if (wantedMetadata === undefined || liveMetadata === undefined) return false;
+function needsRecreation(wanted: StoreEntry, live: StoreEntry, { store }: PlanInput): boolean {
+  const read = (entry: StoreEntry): ApiObject | undefined =>
+    (entry.object ?? store.decrypt?.(entry)) as ApiObject | undefined;
+  const wantedMetadata = read(wanted)?.metadata;
+  const liveMetadata = read(live)?.metadata;
+  // An object that cannot be read may have been replaced.
+  if (wantedMetadata === undefined || liveMetadata === undefined) return true;
   return wantedMetadata.uid !== liveMetadata.uid || wantedMetadata.deletionTimestamp !== liveMetadata.deletionTimestamp;
 }
 
@@ -46,7 +49,7 @@ function planChanges(input: PlanInput, pods: PodPlan, nowMs: number): readonly S
     const live = input.live.get(key);
     const wanted = wantedObjects.get(key);
     if (live !== undefined && wanted?.equals(live) === true) continue;
-    if (live !== undefined && (wanted === undefined || needsRecreation(wanted, live))) deletions.push(live);
+    if (live !== undefined && (wanted === undefined || needsRecreation(wanted, live, input))) deletions.push(live);
     if (wanted !== undefined) writes.push(wanted);
   }
   deletions.sort((left, right) => rank(right) - rank(left));
