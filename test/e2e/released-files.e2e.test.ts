@@ -140,6 +140,26 @@ describe('release b3a5255f', () => {
   });
 });
 
+test.each([
+  ['quick-cluster-1.35.tar', 'checkpoint-quick', ['m-k8s']],
+  ['cluster.tar', 'checkpoint', ['m-k8s', 'w1-k8s']],
+])('a checkpoint of release 1159e398 rolls back the cluster of %s', async (file, prefix, nodes) => {
+  const directory = '$SAMPLES/../1159e398';
+  await run(`coxswain create --from "${directory}/${file}"`);
+  // A saved cluster has no checkpoints.
+  for (const node of nodes) {
+    await run(
+      `coxswain shell ${node} -- tar -C /var/lib --numeric-owner -xzf - < "${directory}/${prefix}-${node}.tgz"`,
+    );
+  }
+  await run('coxswain rollback --to=sample');
+  const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
+  expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toBe(
+    'written before the checkpoint\n1000:2000 640\n',
+  );
+  expect(await run('coxswain kubectl -n sample get configmaps')).not.toContain('after-checkpoint');
+});
+
 describe.each(['e91122d6', 'dfcad222', 'b3a5255f'])('the settings of release %s', (release) => {
   const directory = `$SAMPLES/../${release}`;
 

@@ -116,6 +116,15 @@ check_snapshot_in_release() {
   fi
 }
 
+has_checkpoints() { ! grep -Eq '"version": "(1\.|2\.[0-3]\.)' "$release/package.json"; }
+
+# The nodes still run the earlier release, which has taken the checkpoint.
+check_rollback() {
+  cx kubectl create configmap after-checkpoint
+  cx rollback
+  [[ $(cx kubectl get configmaps) != *after-checkpoint* ]] || fail 'the rollback has kept a ConfigMap'
+}
+
 containers() { cx kubectl -n sample get pods -o 'jsonpath={..containerID}'; }
 plugins() { cx shell "$1" -- ls /opt/cni/bin; }
 
@@ -133,8 +142,10 @@ check_cluster() {
   before=$(containers) had=$(plugins m-k8s)
   load_image before:1
   build_image released busybox
+  if has_checkpoints; then cx checkpoint; fi
 
   install_package .
+  if has_checkpoints; then check_rollback; fi
   load_image after:1
   build_image installed built:released
   cx start
