@@ -146,6 +146,7 @@ export const packageRules = withSubpackages(declaredRules);
 export const wiring: readonly string[] = [
   'pkg/api/kinds/behaviors.ts',
   'pkg/cel/library/kubernetes.ts',
+  'pkg/cluster/checkpoint/finish-setup.ts',
   'pkg/controller/registry.ts',
   'pkg/etcd/optional-services.ts',
   'pkg/kubelet/kubelet-modules.ts',

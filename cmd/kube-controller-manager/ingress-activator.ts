@@ -2,9 +2,13 @@ import { type GatewayStandIn, IngressActivator } from '../../pkg/addons/ingress/
 import { waitForClusterStartup } from '../../pkg/addons/ingress/cluster/startup-delay.ts';
 import type { ControllerEntry } from '../../pkg/controller/registry.ts';
 
+/** A rollback starts the controllers again, which must not repeat the delay. */
+let firstStartMs: number | undefined;
+
 /** The CRDs are large, so their code is loaded only in a cluster that needs it, and not while the cluster starts. */
 const standIn: GatewayStandIn = async (client, onUse, deps) => {
-  await waitForClusterStartup(client, deps);
+  firstStartMs ??= deps.clock.monotonicMs();
+  await waitForClusterStartup(client, firstStartMs, deps);
   const { standInForGateways } = await import('../../pkg/addons/ingress/gateway/stand-in.ts');
   await standInForGateways(client, onUse, deps);
 };

@@ -19,6 +19,10 @@ export type GatewayStandIn = (
   deps: ClientDependencies & { readonly signal: AbortSignal },
 ) => Promise<void>;
 
+export function servesGateways(controller: Deployment): boolean {
+  return !JSON.stringify(controller.spec.template).includes('--gateway-api=false');
+}
+
 export interface ActivatorContext extends ClientDependencies {
   readonly client: ApiClient;
   readonly informers: InformerSet;
@@ -57,10 +61,9 @@ export class IngressActivator implements Runnable {
   async #sync(signal: AbortSignal): Promise<void> {
     const deployment = this.#deployments.get(`${key.namespace}/${key.name}`);
     if (deployment?.metadata.annotations?.[onDemandAnnotation] === undefined) return this.#stopWatching();
-    const { replicas = 0, template } = deployment.spec;
+    const { replicas = 0 } = deployment.spec;
     if (!this.#isUsed && replicas === 0) {
-      const hasGateways = !JSON.stringify(template).includes('--gateway-api=false');
-      this.#watch ??= this.#startWatching(hasGateways, signal);
+      this.#watch ??= this.#startWatching(servesGateways(deployment), signal);
       return;
     }
     const change = {

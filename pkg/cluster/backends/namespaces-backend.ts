@@ -35,6 +35,7 @@ import type {
   StartRequest,
 } from './backend.ts';
 import { kubeadmMode } from './kubeadm-mode.ts';
+import { finishClusterSetup } from '../checkpoint/finish-setup.ts';
 import { runCheckpointAction } from './namespaces-checkpoints.ts';
 import { namespacesImages } from './namespaces-images.ts';
 import { NamespacesStart } from './namespaces-start.ts';
@@ -156,8 +157,10 @@ export class NamespacesBackend implements ClusterBackend {
     return saveCluster(this.#options, file);
   }
 
-  checkpoint(action: CheckpointAction, name: string): Promise<void> {
-    return runCheckpointAction(this.driver.nodes(), action, name, this.#context.host.progress);
+  async checkpoint(action: CheckpointAction, name: string): Promise<void> {
+    const nodes = this.driver.nodes();
+    if (action.startsWith('take') && !nodes.some((node) => node.isPaused)) await finishClusterSetup(this.#options);
+    await runCheckpointAction(nodes, action, name, this.#context.host.progress);
   }
 
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {

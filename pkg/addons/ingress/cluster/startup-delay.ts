@@ -4,6 +4,8 @@ import { customResourceDefinitions } from '../../../client/resources.ts';
 
 /** By this time a cluster has its nodes and typically its first workload. */
 const startMs = 20_000;
+/** A checkpoint installs the Gateway API sooner. */
+const checkMs = 1_000;
 
 /**
  * Waits while a cluster without the Gateway API is starting, whether it is new or was saved before the installation.
@@ -11,10 +13,14 @@ const startMs = 20_000;
  */
 export async function waitForClusterStartup(
   client: ApiClient,
+  startedAtMs: number,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<void> {
   const resource = { ...customResourceDefinitions, metadataOnly: true };
   const key = { name: 'gateways.gateway.networking.k8s.io' };
-  const installed = await client.get(resource, key, { signal }).catch(() => undefined);
-  if (installed === undefined) await sleep(clock, startMs, { signal });
+  while (clock.monotonicMs() < startedAtMs + startMs) {
+    const installed = await client.get(resource, key, { signal }).catch(() => undefined);
+    if (installed !== undefined) return;
+    await sleep(clock, checkMs, { signal });
+  }
 }

@@ -22,7 +22,7 @@ import { optionalKinds } from './optional-kinds.ts';
 import { gatewayClasses, listenerSets, udpRoutes } from './types.ts';
 
 const collection = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-const className = 'coxswain';
+export const className = 'coxswain';
 const againMs = 1_000;
 const reinstallCheckMs = 30_000;
 
@@ -33,7 +33,7 @@ type Definition = JsonObject & ApiObject;
 
 const nameOf = ({ plural, group }: Resource): string => `${plural}.${group}`;
 
-interface InstallDependencies extends ServiceDependencies {
+export interface InstallDependencies extends ServiceDependencies {
   readonly signal: AbortSignal;
 }
 
