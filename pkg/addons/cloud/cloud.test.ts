@@ -312,3 +312,27 @@ test('initializes a waiting node, and keeps an unreachable one', async () => {
   stop.abort(new Error('test over'));
   await done;
 });
+
+test('a Service that a rollback restores keeps its address, and not that of its namesake', async () => {
+  const { clock, server, context } = rig();
+  const provider = new LocalProvider(context.informers.informer(services), silentLogger);
+  provider.follow(context.informers.informer(configMaps, { namespace: 'kube-system' }));
+  const metadata = { namespace: 'kube-system', name: poolName };
+  server.seed(configMaps, {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata,
+    data: { addresses: '192.0.2.1-192.0.2.9' },
+  });
+  server.seed(services, balancer('web'));
+  const stop = new AbortController();
+  const done = runServices([context.informers, new ServiceController(context, provider)], stop.signal);
+  await advanceSeconds(clock, 5);
+  expect(addressOf(server, 'web')).toBe('192.0.2.1');
+  const loadBalancer = { ingress: [{ ip: '192.0.2.5' }] };
+  server.change(services, 'default/web', (web) => ({ ...web, status: { ...web.status, loadBalancer } }));
+  await advanceSeconds(clock, 5);
+  expect(addressOf(server, 'web')).toBe('192.0.2.5');
+  stop.abort();
+  await done;
+});

@@ -1,4 +1,5 @@
 import type { Logger } from '../../../base/log.ts';
+import { sameJson } from '../../../base/same-json.ts';
 import type { Informer } from '../../../client/informer.ts';
 import { keyOf } from '../../../client/resource.ts';
 import type { ConfigMap, LoadBalancerStatus, Service } from '../../../generated/types/core-v1.ts';
@@ -44,6 +45,12 @@ export class LocalProvider implements Balancers {
       this.#hasMetalLb = !this.#hasMetalLb;
       logger.info({ provider: this.#hasMetalLb ? 'MetalLB' : this.name }, 'changed the default load balancer');
       for (const listener of this.#listeners) listener();
+    });
+    // A rollback deletes Services without their finalizers, and restores earlier addresses.
+    this.#services.onChange(({ object, previous }) => {
+      const hasSameAddresses =
+        previous !== undefined && sameJson(balancerAddresses(previous), balancerAddresses(object));
+      if (!hasSameAddresses) this.#given.delete(keyOf(object));
     });
   }
 
