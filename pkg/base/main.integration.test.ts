@@ -9,6 +9,7 @@ function runBoth(work: string): { readonly status: number | null; readonly stdou
   const outfile = path.join(directory, 'both.cjs');
   const contents = `import { runMain } from './main.ts';
 import { silentLogger } from './log.ts';
+import { onRollback, rollbackSignal } from './rollbacks.ts';
 void runMain(silentLogger, async () => { ${work} });
 void runMain(silentLogger, async (signal) => {
   const timer = setInterval(() => undefined, 1000);
@@ -39,4 +40,11 @@ test('a component that does not stop cannot keep a failed process running', () =
     void runMain(silentLogger, () => new Promise(() => wait(() => process.exit(9), 60_000)));
     throw new Error("x");`;
   expect(runBoth(work).status).toBe(1);
+});
+
+test('a component learns of a rollback through a signal', () => {
+  const work = `setTimeout(() => process.exit(9), 60_000);
+    process.kill(process.pid, rollbackSignal);
+    await new Promise((resolve) => onRollback(resolve, new AbortController().signal));`;
+  expect(runBoth(work).status).toBe(0);
 });

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { VirtualClock } from './clock.ts';
 import { silentLogger } from './log.ts';
 import { WorkQueue } from './workqueue.ts';
+import { noteRollback } from './rollbacks.ts';
 
 function make(workers: number): { readonly clock: VirtualClock; readonly queue: WorkQueue } {
   const clock = new VirtualClock();
@@ -93,4 +94,19 @@ describe('WorkQueue', () => {
     await done;
     expect(ended).toBe(true);
   });
+});
+
+test('a rollback retries a failed key at once, and resets its back-off', async () => {
+  const { clock, queue } = make(1);
+  const stop = new AbortController();
+  const reconcile = jest.fn(() => Promise.reject(new Error('failed')));
+  const done = queue.run(reconcile, stop.signal);
+  queue.add('a');
+  await clock.advanceAsync(700);
+  reconcile.mockClear();
+  noteRollback();
+  await clock.advanceAsync(15);
+  expect(reconcile).toHaveBeenCalledTimes(2);
+  stop.abort();
+  await done;
 });

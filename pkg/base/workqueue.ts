@@ -4,6 +4,7 @@ import { Counter, Histogram, exponentialBounds, published } from './metrics/inst
 import type { Logger } from './log.ts';
 import { errorMessage } from './errors.ts';
 import { aborted } from './signals.ts';
+import { onRollback } from './rollbacks.ts';
 
 /** The result of a reconcile: done, or run again after a delay. */
 export interface ReconcileResult {
@@ -50,7 +51,7 @@ const defaultBackoff: BackoffOptions = { baseMs: 5, factor: 2, maxMs: 60_000, ji
 /**
  * Level-triggered work by key. Adding a queued key does nothing; adding a running key makes it run once more
  * afterwards. A reconcile that throws is retried with exponential back-off per key; one that returns resets the
- * back-off.
+ * back-off, as does a rollback of the cluster.
  *
  *   add(a) add(a) add(b)        -> queue [a b]
  *   worker takes a; add(a)      -> a is dirty: queued again only when this run of it has ended
@@ -116,6 +117,7 @@ export class WorkQueue {
   async run(reconcile: Reconcile, signal: AbortSignal): Promise<void> {
     this.#reconcile = reconcile;
     this.#signal = signal;
+    onRollback(() => this.#endBackoff(), signal);
     this.#pump();
     if (!signal.aborted) await aborted(signal);
     for (const { timer } of this.#delayed.values()) timer.cancel();
@@ -125,6 +127,12 @@ export class WorkQueue {
       await new Promise<void>((resolve) => {
         this.#idle = resolve;
       });
+  }
+
+  #endBackoff(): void {
+    const failedKeys = [...this.#failures.keys()];
+    this.#failures.clear();
+    for (const key of failedKeys) this.add(key);
   }
 
   #pump(): void {

@@ -1,6 +1,7 @@
 import { sha256 } from '../base/digest.ts';
 import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import type { Clock } from '../base/clock.ts';
+import { UntilRollback } from '../base/rollbacks.ts';
 import type { TokenReview } from '../generated/types/authentication-v1.ts';
 import type { ResourceAttributes } from '../generated/types/authorization-v1.ts';
 import type { ApiClient } from './api-client.ts';
@@ -28,17 +29,19 @@ const entriesMax = 1000;
 const deadlineMs = 10_000;
 
 class TtlCache<T> {
-  readonly #entries = new BoundedCache<string, { readonly value: T; readonly untilMs: number }>(entriesMax);
+  readonly #entries = new UntilRollback(
+    () => new BoundedCache<string, { readonly value: T; readonly untilMs: number }>(entriesMax),
+  );
   readonly #clock: Clock;
   constructor(clock: Clock) {
     this.#clock = clock;
   }
   get(key: string): T | undefined {
-    const kept = this.#entries.get(key);
+    const kept = this.#entries.value.get(key);
     return kept !== undefined && kept.untilMs > this.#clock.monotonicMs() ? kept.value : undefined;
   }
   set(key: string, value: T, ttlMs: number): void {
-    this.#entries.set(key, { value, untilMs: this.#clock.monotonicMs() + ttlMs });
+    this.#entries.value.set(key, { value, untilMs: this.#clock.monotonicMs() + ttlMs });
   }
 }
 

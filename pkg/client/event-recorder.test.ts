@@ -2,6 +2,7 @@ import { VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { createRegistry } from '../base/metrics/metrics.ts';
 import { SeededRandom } from '../base/random.ts';
+import { noteRollback } from '../base/rollbacks.ts';
 import { ApiClient } from './api-client.ts';
 import { connectionError } from './client-error.ts';
 import type { DropReason } from './dropped-events.ts';
@@ -178,4 +179,23 @@ test('writes an event that immediately follows another', async () => {
     await settled();
     expect({ steps, written: server.all(events).length }).toEqual({ steps, written: 2 * (steps + 1) });
   }
+});
+
+test('a rollback resets the limit and the count', async () => {
+  const { server, recorder } = make();
+  for (let index = 0; index < 30; index++) recorder.record(pod, normal);
+  await recorder.flush();
+  noteRollback();
+  recorder.record(pod, normal);
+  await recorder.flush();
+  expect(server.all(events).filter(({ count }) => count === 1)).toHaveLength(1);
+});
+
+test('events that are waiting at a rollback are not written', async () => {
+  const { server, recorder } = make();
+  recorder.record(pod, normal);
+  recorder.record(pod, warning);
+  noteRollback();
+  await recorder.flush();
+  expect(server.all(events).map(({ type }) => type)).not.toContain('Warning');
 });

@@ -1,5 +1,6 @@
 import { formatTime } from '../api/meta/time.ts';
 import { errorMessage } from '../base/errors.ts';
+import { UntilRollback } from '../base/rollbacks.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { hasCode } from '../client/client-error.ts';
 import { keyOf } from '../client/resource.ts';
@@ -16,7 +17,7 @@ export class Evictions {
   readonly #events: Pick<PodEvents, 'record'>;
   readonly #deps: ClientDependencies;
   /** Uids of pods whose deletion was requested but not yet observed. */
-  readonly #leaving = new Set<string>();
+  readonly #leaving = new UntilRollback(() => new Set<string>());
   constructor(client: ApiClient, events: Pick<PodEvents, 'record'>, deps: ClientDependencies) {
     this.#client = client;
     this.#events = events;
@@ -24,11 +25,11 @@ export class Evictions {
   }
 
   readonly isLeaving = (pod: Pod): boolean =>
-    pod.metadata.deletionTimestamp !== undefined || this.#leaving.has(pod.metadata.uid ?? '');
+    pod.metadata.deletionTimestamp !== undefined || this.#leaving.value.has(pod.metadata.uid ?? '');
 
   /** Call when the pod is observed as deleted or terminating. */
   seen(pod: Pod): void {
-    this.#leaving.delete(pod.metadata.uid ?? '');
+    this.#leaving.value.delete(pod.metadata.uid ?? '');
   }
 
   /**
@@ -37,7 +38,7 @@ export class Evictions {
    */
   begin(pod: Pod, { victims, nodeName }: PreemptionPlan): () => Promise<boolean> {
     const fresh = victims.filter((victim) => !this.isLeaving(victim));
-    for (const { metadata } of fresh) this.#leaving.add(metadata.uid ?? '');
+    for (const { metadata } of fresh) this.#leaving.value.add(metadata.uid ?? '');
     return async () => {
       const gone = await Promise.all(
         fresh.map((victim) =>

@@ -1,5 +1,6 @@
 import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
+import { onRollback } from '../../base/rollbacks.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import { tryAll, tryEach } from '../../client/try-each.ts';
@@ -65,6 +66,8 @@ export class IngressController implements LifecycleService {
       throw err;
     }
     state.onChange(() => this.#queue.addAfter(everything, collectMs));
+    // A rollback can restore an outdated status, which `onChange` does not report.
+    onRollback(() => this.#queue.addAfter(everything, collectMs), signal);
     this.#queue.add(everything);
     await this.#queue.run((_, stop) => this.#reconcile(stop), signal);
   }

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { JsonObject } from '../../base/json.ts';
+import { noteRollback } from '../../base/rollbacks.ts';
 import { pods } from '../../client/resources.ts';
 import { settled } from '../../client/testing/virtual-time.ts';
 import { configurationName, webhookConfigurations } from './admission/registration.ts';
@@ -200,6 +201,18 @@ describe('updates', () => {
     rig.api.failNext(1000, 429, 'TooManyRequests', (_, path) => path.endsWith('web-1-0/eviction'));
     await rig.use('900m', '500Mi', 5);
     expect(rig.pods().map(({ metadata }) => metadata.name)).toEqual(['web-1-0']);
+  });
+
+  test('registers its certificate again after a rollback has restored an earlier one', async () => {
+    await begin(mode('Off'));
+    rig.api.change(webhookConfigurations, configurationName, (old) => ({
+      ...old,
+      webhooks: [{ name: 'vpa.k8s.io', clientConfig: { caBundle: 'b3RoZXI=' } } as never],
+    }));
+    noteRollback();
+    await rig.use('900m', '500Mi', 2);
+    const { webhooks } = rig.api.get(webhookConfigurations, configurationName) ?? {};
+    expect(webhooks?.[0]?.clientConfig).toEqual({ caBundle: 'YXV0aG9yaXR5' });
   });
 
   test('evicts nothing while another webhook admits the pods, and registers a lost certificate again', async () => {

@@ -1,6 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
+import { sameJson } from '../../base/same-json.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -44,7 +45,7 @@ export class Autoscaler implements Runnable {
     view.autoscalers.onChange(({ kind, object, previous }) => {
       if (kind === 'deleted') recommender.forget(keyOf(object));
       // Status updates come from this controller and need no sync.
-      else if (previous?.metadata.generation !== object.metadata.generation || kind === 'added')
+      else if (kind === 'added' || !sameJson(previous.spec, object.spec))
         this.#queue.add(object.metadata.namespace ?? '');
     });
     await this.#queue.run((namespace, stop) => this.#round(namespace, stop), signal);

@@ -1,5 +1,6 @@
 import { controllerOf, splitApiVersion, type MetaObject } from '../../api/meta/accessors.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { ApiClient, RequestOptions } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { apiVersionOf, type Resource } from '../../client/resource.ts';
@@ -41,7 +42,7 @@ export function workloadOf({
 /** Finds a pod's top-level workload, and caches it for each of its owners. */
 export class Owners {
   readonly #client: ApiClient;
-  readonly #tops = new BoundedCache<string, Owner>(remembered);
+  readonly #tops = new UntilRollback(() => new BoundedCache<string, Owner>(remembered));
   constructor(client: ApiClient) {
     this.#client = client;
   }
@@ -52,13 +53,13 @@ export class Owners {
     if (direct === undefined) return undefined;
     const resource = ownedKinds.has(direct.kind) ? workloadOf(direct) : undefined;
     if (resource === undefined) return direct;
-    const known = this.#tops.get(direct.uid);
+    const known = this.#tops.value.get(direct.uid);
     if (known !== undefined) return known;
     const owner = await readOrUndefined(this.#client.get(resource, { namespace, name: direct.name }, options));
     // If the controller is gone or its name was reused, the reference is all that is known.
     if (owner?.metadata.uid !== direct.uid) return direct;
     const top = controllerOf(owner) ?? direct;
-    this.#tops.set(direct.uid, top);
+    this.#tops.value.set(direct.uid, top);
     return top;
   }
 

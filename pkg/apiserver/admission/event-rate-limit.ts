@@ -1,5 +1,6 @@
 import { at } from '../../api/behavior.ts';
 import type { Clock } from '../../base/clock.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { aggregateTexts } from './plugin.ts';
@@ -37,7 +38,7 @@ const keys: Readonly<Record<EventLimitType, (attributes: AdmissionAttributes) =>
 class Limiter {
   readonly #limit: EventLimit;
   readonly #clock: Clock;
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets = new UntilRollback(() => new Map<string, Bucket>());
   constructor(limit: EventLimit, clock: Clock) {
     this.#limit = limit;
     this.#clock = clock;
@@ -48,13 +49,13 @@ class Limiter {
     const { type, qps, burst, cacheSize } = this.#limit;
     const key = keys[type](attributes);
     const nowMs = this.#clock.monotonicMs();
-    const bucket = this.#buckets.get(key) ?? { tokens: burst, atMs: nowMs };
+    const bucket = this.#buckets.value.get(key) ?? { tokens: burst, atMs: nowMs };
     bucket.tokens = Math.min(burst, bucket.tokens + ((nowMs - bucket.atMs) * qps) / 1000);
     bucket.atMs = nowMs;
-    this.#buckets.delete(key);
-    this.#buckets.set(key, bucket);
-    const oldest = this.#buckets.size > cacheSize ? this.#buckets.keys().next().value : undefined;
-    if (oldest !== undefined) this.#buckets.delete(oldest);
+    this.#buckets.value.delete(key);
+    this.#buckets.value.set(key, bucket);
+    const oldest = this.#buckets.value.size > cacheSize ? this.#buckets.value.keys().next().value : undefined;
+    if (oldest !== undefined) this.#buckets.value.delete(oldest);
     if (bucket.tokens < 1) return `limit reached on type ${type} for key ${key}`;
     bucket.tokens -= 1;
     return undefined;

@@ -5,6 +5,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { aborted, linkSignal } from '../../base/signals.ts';
+import { onRollback } from '../../base/rollbacks.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import type { ServiceReference } from '../contracts/service-reference.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -160,11 +161,21 @@ export class Aggregator implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     this.#running = true;
     for (const name of this.#registrations.keys()) this.#check(name);
+    onRollback(() => this.#checkAgain(), signal);
     await aborted(signal);
     this.#running = false;
     this.#stop.abort(new Error('the server is shutting down'));
     for (const { timer } of this.#watched.values()) timer?.cancel();
     this.servers.close();
+  }
+
+  /** A rollback restores the Available condition of each APIService, whatever the last check has found. */
+  #checkAgain(): void {
+    for (const [name, watched] of this.#watched) {
+      if (watched.failures === 0 && this.#registrations.get(name)?.available === true) continue;
+      watched.failures = 0;
+      this.#check(name);
+    }
   }
 
   #forget(name: string): void {

@@ -1,6 +1,7 @@
 import { sha256 } from '../../base/digest.ts';
 import type { Random } from '../../base/random.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
 
 const entriesMax = 4096;
@@ -18,7 +19,7 @@ interface Entry {
 export class TokenCache implements TokenAuthenticator {
   readonly #inner: TokenAuthenticator;
   readonly #salt: string;
-  #entries = new BoundedCache<string, Entry>(entriesMax);
+  readonly #entries = new UntilRollback(() => new BoundedCache<string, Entry>(entriesMax));
   constructor(inner: TokenAuthenticator, random: Random) {
     this.#inner = inner;
     this.#salt = random.bytes(32).toString('base64');
@@ -26,7 +27,7 @@ export class TokenCache implements TokenAuthenticator {
 
   /** Drops all entries, for example when the trusted issuers have changed. */
   clear(): void {
-    this.#entries = new BoundedCache<string, Entry>(entriesMax);
+    this.#entries.reset();
   }
 
   async authenticateToken(
@@ -35,19 +36,19 @@ export class TokenCache implements TokenAuthenticator {
     nowMs: number,
   ): Promise<TokenIdentity | undefined> {
     const key = sha256(`${this.#salt}${audiences.join('\0')}\0\0${token}`).toString('base64');
-    const known = this.#entries.get(key);
+    const known = this.#entries.value.get(key);
     if (known !== undefined && nowMs < known.expiresMs) return known.identity;
     const entry: Entry = {
       identity: this.#inner.authenticateToken(token, audiences, nowMs),
       expiresMs: nowMs + successTtlMs,
     };
-    this.#entries.set(key, entry);
+    this.#entries.value.set(key, entry);
     try {
       const identity = await entry.identity;
-      if (identity === undefined) this.#entries.delete(key);
+      if (identity === undefined) this.#entries.value.delete(key);
       return identity;
     } catch (err) {
-      this.#entries.delete(key);
+      this.#entries.value.delete(key);
       throw err;
     }
   }

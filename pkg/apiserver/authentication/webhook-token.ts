@@ -3,6 +3,7 @@ import { isJsonObject, textOrEmpty, textsOf } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import type { JsonClient } from '../outgoing/json-client.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
 import { isListed } from '../../api/list-search.ts';
 
@@ -32,7 +33,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #client: JsonClient;
   readonly #options: WebhookTokenOptions;
   readonly #salt: Buffer;
-  readonly #answers = new BoundedCache<string, ReviewResult>(decisionsMax);
+  readonly #answers = new UntilRollback(() => new BoundedCache<string, ReviewResult>(decisionsMax));
   constructor(client: JsonClient, options: WebhookTokenOptions, random: Random) {
     this.#client = client;
     this.#options = options;
@@ -45,10 +46,10 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     nowMs: number,
   ): Promise<TokenIdentity | undefined> {
     const key = hmacSha256(this.#salt, `${audiences.join('\0')}\0\0${token}`).toString('base64');
-    let response = this.#answers.get(key);
+    let response = this.#answers.value.get(key);
     if (response === undefined || response.expiresMs <= nowMs) {
       response = await this.#query(token, audiences, nowMs);
-      if (this.#options.cacheTtlMs > 0) this.#answers.set(key, response);
+      if (this.#options.cacheTtlMs > 0) this.#answers.value.set(key, response);
     }
     if (response.error !== undefined) throw new Error(response.error);
     return response.identity;

@@ -9,6 +9,7 @@ import type { Authorizer, Decision } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import type { User } from '../contracts/user.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { JsonClient } from '../outgoing/json-client.ts';
 
 /** Evaluates a condition for the spec of a SubjectAccessReview. Throws when the evaluation fails. */
@@ -37,8 +38,8 @@ export class WebhookAuthorizer implements Authorizer {
   readonly #client: JsonClient;
   readonly #options: WebhookOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger };
-  readonly #answers = new BoundedCache<string, { readonly decision: Decision; readonly expiresMs: number }>(
-    decisionsMax,
+  readonly #answers = new UntilRollback(
+    () => new BoundedCache<string, { readonly decision: Decision; readonly expiresMs: number }>(decisionsMax),
   );
   constructor(client: JsonClient, options: WebhookOptions, deps: { readonly clock: Clock; readonly logger: Logger }) {
     this.#client = client;
@@ -78,11 +79,11 @@ export class WebhookAuthorizer implements Authorizer {
   async #remembered(spec: JsonObject): Promise<Decision> {
     const key = JSON.stringify(spec);
     const nowMs = this.#deps.clock.monotonicMs();
-    const known = this.#answers.get(key);
+    const known = this.#answers.value.get(key);
     if (known !== undefined && nowMs < known.expiresMs) return known.decision;
     const decision = await this.#query(spec);
     const ttlMs = decision.allowed === true ? this.#options.authorizedTtlMs : this.#options.unauthorizedTtlMs;
-    if (ttlMs > 0 && key.length <= keyCharsMax) this.#answers.set(key, { decision, expiresMs: nowMs + ttlMs });
+    if (ttlMs > 0 && key.length <= keyCharsMax) this.#answers.value.set(key, { decision, expiresMs: nowMs + ttlMs });
     return decision;
   }
 

@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 
@@ -26,7 +27,7 @@ export class RepairEvents {
     readonly random: Random;
     readonly logger: Logger;
   };
-  readonly #reported = new Set<string>();
+  readonly #reported = new UntilRollback(() => new Set<string>());
   constructor(parts: {
     readonly storage: Storage;
     readonly clock: Clock;
@@ -40,9 +41,9 @@ export class RepairEvents {
     const { storage, clock, random, logger } = this.#parts;
     const { namespace, name, uid, resourceVersion } = metadataOf(service) as Readonly<Record<string, string>>;
     const key = `${namespace ?? ''}/${name ?? ''} ${reason} ${note}`;
-    if (this.#reported.has(key)) return;
-    if (this.#reported.size >= rememberedMax) this.#reported.clear();
-    this.#reported.add(key);
+    if (this.#reported.value.has(key)) return;
+    if (this.#reported.value.size >= rememberedMax) this.#reported.value.clear();
+    this.#reported.value.add(key);
     logger.warn(
       { service: `${namespace ?? ''}/${name ?? ''}`, reason, note },
       'service and its allocations are inconsistent',

@@ -1,6 +1,7 @@
 import { formatMicroTime } from '../../api/meta/time.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import { sleep } from '../../base/clock.ts';
+import { UntilRollback } from '../../base/rollbacks.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { ClientError, readOrUndefined } from '../../client/client-error.ts';
 import { EventQueue } from '../../client/event-queue.ts';
@@ -60,7 +61,7 @@ export class PodEvents {
   readonly #client: ApiClient;
   readonly #hostname: string;
   readonly #deps: ClientDependencies;
-  readonly #series = new Map<string, Series>();
+  readonly #series = new UntilRollback(() => new Map<string, Series>());
   readonly #queue: EventQueue;
   readonly #coreRecorder: (component: string) => EventRecorder;
   #isFinishing = false;
@@ -77,7 +78,7 @@ export class PodEvents {
     const { type, action, reason, related } = event;
     const key = JSON.stringify([type, action, reason, uid, resourceVersion, related?.metadata.uid]);
     const nowMs = this.#deps.clock.nowMs();
-    const series = this.#series.get(key) ?? {
+    const series = this.#series.value.get(key) ?? {
       event: this.#eventOf(pod, event),
       count: 0,
       observedAtMs: nowMs,
@@ -86,9 +87,9 @@ export class PodEvents {
     };
     series.count++;
     series.observedAtMs = nowMs;
-    this.#series.delete(key);
-    this.#series.set(key, series);
-    if (this.#series.size > rememberedMax) this.#finish(this.#series.keys().next().value as string);
+    this.#series.value.delete(key);
+    this.#series.value.set(key, series);
+    if (this.#series.value.size > rememberedMax) this.#finish(this.#series.value.keys().next().value as string);
     if (series.count <= 2 || nowMs - series.queued.atMs >= refreshMs) this.#enqueue(series);
     else this.#finishLater();
   }
@@ -105,7 +106,7 @@ export class PodEvents {
     const { clock } = this.#deps;
     const finishIdle = (): void => {
       this.#isFinishing = false;
-      for (const [key, { count, queued, observedAtMs }] of this.#series)
+      for (const [key, { count, queued, observedAtMs }] of this.#series.value)
         if (clock.nowMs() - observedAtMs >= finishMs) this.#finish(key);
         else if (count > queued.count) this.#finishLater();
     };
@@ -113,8 +114,8 @@ export class PodEvents {
   }
 
   #finish(key: string): void {
-    const series = this.#series.get(key);
-    this.#series.delete(key);
+    const series = this.#series.value.get(key);
+    this.#series.value.delete(key);
     if (series !== undefined && series.count > series.queued.count) this.#enqueue(series);
   }
 

@@ -4,6 +4,7 @@ import { mapRecords, type Query, type Reply } from '../message.ts';
 import { isInZone } from '../names.ts';
 import { mapReply, type Plugin } from './plugin.ts';
 import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
+import { UntilRollback } from '../../../base/rollbacks.ts';
 
 type Kind = 'success' | 'denial' | 'failure';
 
@@ -78,26 +79,26 @@ function sizeOf(value: unknown): number {
 class AnswerCache {
   readonly #options: CacheOptions;
   readonly #clock: Clock;
-  readonly #entries: Readonly<Record<Kind, BoundedCache<string, Entry>>>;
+  readonly #entries: UntilRollback<Readonly<Record<Kind, BoundedCache<string, Entry>>>>;
   constructor(options: CacheOptions, clock: Clock) {
     this.#options = options;
     this.#clock = clock;
     const cacheOf = ({ entriesMax }: CacheOptions['success']): BoundedCache<string, Entry> =>
       new BoundedCache(entriesMax, replyBytesMax);
-    this.#entries = {
+    this.#entries = new UntilRollback(() => ({
       success: cacheOf(options.success),
       denial: cacheOf(options.denial),
       failure: cacheOf(options.denial),
-    };
+    }));
   }
 
   sizeOf(kind: Kind): number {
-    return this.#entries[kind].size;
+    return this.#entries.value[kind].size;
   }
 
   find(key: string): { readonly reply: Reply; readonly stale: boolean } | undefined {
     const nowMs = this.#clock.monotonicMs();
-    for (const entries of Object.values(this.#entries)) {
+    for (const entries of Object.values(this.#entries.value)) {
       const entry = entries.get(key);
       if (entry === undefined) continue;
       if (nowMs < entry.expiresMs) return { reply: this.#aged(entry, nowMs), stale: false };
@@ -111,10 +112,10 @@ class AnswerCache {
     const kind = kindOf(reply);
     if (kind === undefined || (reply.freshness?.tokens.length ?? 0) > 0) return reply;
     const seconds = kind === 'failure' ? this.#options.failureMs / 1000 : this.#seconds(kind, query, reply);
-    const entries = this.#entries[kind];
+    const entries = this.#entries.value[kind];
     if (seconds <= 0) return reply;
     const storedMs = this.#clock.monotonicMs();
-    if (kind !== 'failure') for (const others of Object.values(this.#entries)) others.delete(key);
+    if (kind !== 'failure') for (const others of Object.values(this.#entries.value)) others.delete(key);
     entries.set(
       key,
       { reply, storedMs, expiresMs: storedMs + seconds * 1000 },

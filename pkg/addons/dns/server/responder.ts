@@ -7,6 +7,7 @@ import { failedReply, type Query, type Reply, type ReuseConditions } from '../me
 import { outcomeOfReuse, type CacheOutcome } from '../plugins/cache.ts';
 import { familyOf, type DnsMetrics, type QueryMetrics } from './dns-metrics.ts';
 import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
+import { UntilRollback } from '../../../base/rollbacks.ts';
 
 export interface Zone {
   readonly zone: string;
@@ -54,7 +55,7 @@ const questionBytesMax = 300;
 export class Responder {
   readonly #options: ResponderOptions;
   readonly #deps: ResponderDependencies;
-  readonly #cache = new BoundedCache<string, CachedResponse>(cacheEntriesMax, cacheBytesMax);
+  readonly #cache = new UntilRollback(() => new BoundedCache<string, CachedResponse>(cacheEntriesMax, cacheBytesMax));
   constructor(options: ResponderOptions, deps: ResponderDependencies) {
     this.#options = options;
     this.#deps = deps;
@@ -87,13 +88,13 @@ export class Responder {
   }
 
   #find(key: string, nowMs: number): CachedResponse | undefined {
-    const cached = this.#cache.get(key);
+    const cached = this.#cache.value.get(key);
     if (cached === undefined) return undefined;
     const { tokens, untilMs } = cached.freshness;
     let fresh = nowMs < untilMs;
     for (const token of tokens) fresh &&= token.valid;
     if (fresh) return cached;
-    this.#cache.delete(key);
+    this.#cache.value.delete(key);
     return undefined;
   }
 
@@ -145,6 +146,6 @@ export class Responder {
   }
 
   #store(key: string, cached: CachedResponse): void {
-    this.#cache.set(key, cached, cached.message.bytes.length);
+    this.#cache.value.set(key, cached, cached.message.bytes.length);
   }
 }

@@ -1,5 +1,6 @@
 import type { Runnable as LifecycleService } from '../../../base/lifecycle.ts';
 import { runServices } from '../../../base/lifecycle.ts';
+import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
 import { Informer } from '../../../client/informer.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
@@ -132,7 +133,9 @@ function serviceKey({ metadata }: Pick<EndpointSlice, 'metadata'> | ApiObject): 
   return `${metadata.namespace ?? ''}/${metadata.labels?.[serviceLabel] ?? ''}`;
 }
 
-function isOnlyStatus(before: ApiObject, after: ApiObject): boolean {
+type WithSpec = ApiObject & { readonly spec?: unknown };
+
+function isOnlyStatus(before: WithSpec, after: WithSpec): boolean {
   const { generation } = after.metadata;
   // Only objects with a status subresource have a generation, and annotation and label changes do not increment it.
   return (
@@ -140,6 +143,8 @@ function isOnlyStatus(before: ApiObject, after: ApiObject): boolean {
     generation === before.metadata.generation &&
     after.kind !== 'EndpointSlice' &&
     after.kind !== 'Service' &&
+    // Two checkpoints can have different specs with the same generation.
+    sameJson(before.spec, after.spec) &&
     JSON.stringify([before.metadata.annotations, before.metadata.labels, before.metadata.deletionTimestamp]) ===
       JSON.stringify([after.metadata.annotations, after.metadata.labels, after.metadata.deletionTimestamp])
   );

@@ -1,6 +1,7 @@
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { runServices } from '../../../base/lifecycle.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
+import { onRollback } from '../../../base/rollbacks.ts';
 import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
 import { Informer } from '../../../client/informer.ts';
 import type { Resource } from '../../../client/resource.ts';
@@ -43,6 +44,11 @@ export class WebhookRegistration implements Runnable {
 
   run(signal: AbortSignal): Promise<void> {
     this.#configurations.onChange(() => this.#queue.add(configurationName));
+    // A rollback can restore the CA of a process that has ended.
+    onRollback(() => {
+      this.#wasRegistered = false;
+      this.#queue.add(configurationName);
+    }, signal);
     const registering: Runnable = {
       name: this.name,
       run: (stop) => this.#queue.run((_, inner) => this.#register(inner), stop),

@@ -4,6 +4,7 @@ import { quantityToNumber } from '../../../api/quantity.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import { sameJson } from '../../../base/same-json.ts';
+import { UntilRollback } from '../../../base/rollbacks.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import { keyOf } from '../../../client/resource.ts';
@@ -44,13 +45,13 @@ interface Finding {
 /** Collects pod usage from metrics.k8s.io and writes a recommendation to each autoscaler. */
 export class Recommender {
   readonly #deps: RecommenderDependencies;
-  readonly #histories = new Map<string, { readonly uid: string; readonly history: History }>();
+  readonly #histories = new UntilRollback(() => new Map<string, { readonly uid: string; readonly history: History }>());
   constructor(deps: RecommenderDependencies) {
     this.#deps = deps;
   }
 
   forget(key: string): void {
-    this.#histories.delete(key);
+    this.#histories.value.delete(key);
   }
 
   /**
@@ -106,10 +107,10 @@ export class Recommender {
   async #historyOf(autoscaler: VerticalPodAutoscaler, signal: AbortSignal): Promise<History> {
     const key = keyOf(autoscaler);
     const { uid = '' } = autoscaler.metadata;
-    const known = this.#histories.get(key);
+    const known = this.#histories.value.get(key);
     if (known?.uid === uid) return known.history;
     const history = await History.load(autoscaler, this.#deps, { signal });
-    this.#histories.set(key, { uid, history });
+    this.#histories.value.set(key, { uid, history });
     return history;
   }
 

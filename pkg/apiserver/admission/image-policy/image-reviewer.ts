@@ -4,6 +4,7 @@ import { sleep } from '../../../base/clock.ts';
 import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
 import { errorCode } from '../../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../../base/json.ts';
+import { UntilRollback } from '../../../base/rollbacks.ts';
 import type { ServerDeps } from '../../contracts/server-deps.ts';
 import { cleanPath } from '../../outgoing/clean-path.ts';
 import { JsonClient, type JsonResponse } from '../../outgoing/json-client.ts';
@@ -65,7 +66,7 @@ export class ImageReviewer {
   readonly #config: ImagePolicyConfig;
   readonly #deps: ServerDeps;
   readonly #client: JsonClient;
-  readonly #cache = new BoundedCache<string, CachedReview>(cachedReviewsMax);
+  readonly #cache = new UntilRollback(() => new BoundedCache<string, CachedReview>(cachedReviewsMax));
   constructor(config: ImagePolicyConfig, deps: ServerDeps) {
     this.#config = config;
     this.#deps = deps;
@@ -76,11 +77,11 @@ export class ImageReviewer {
   async review(spec: JsonObject, signal: AbortSignal | undefined): Promise<ImageReviewStatus> {
     const { clock } = this.#deps;
     const key = JSON.stringify(spec);
-    const cached = this.#cache.get(key);
+    const cached = this.#cache.value.get(key);
     if (cached !== undefined && clock.monotonicMs() < cached.expiresMs) return cached.status;
     const status = reviewStatus(await this.#postWithRetries(spec, signal));
     const ttlMs = status.allowed === true ? this.#config.allowTtlMs : this.#config.denyTtlMs;
-    if (key.length <= cacheKeyCharsMax) this.#cache.set(key, { status, expiresMs: clock.monotonicMs() + ttlMs });
+    if (key.length <= cacheKeyCharsMax) this.#cache.value.set(key, { status, expiresMs: clock.monotonicMs() + ttlMs });
     return status;
   }
 
