@@ -8,6 +8,9 @@ export interface RangeRequest {
   /** The revision to read at; absent for the current one. */
   readonly revision?: number;
   readonly countOnly?: boolean;
+  readonly keysOnly?: boolean;
+  /** Leaves out the keys whose last change precedes this revision. */
+  readonly minModRevision?: number;
   /** Returns only the most recently changed key, without its value; `count` includes all. */
   readonly newestOnly?: boolean;
 }
@@ -29,8 +32,17 @@ export interface Txn {
   readonly failure: readonly TxnOperation[];
 }
 
-function rangeMessage({ key, rangeEnd, limit, revision, countOnly, newestOnly }: RangeRequest): object {
-  const range = { key: Buffer.from(key), range_end: rangeEnd, limit, revision, count_only: countOnly };
+function rangeMessage(request: RangeRequest): object {
+  const { key, rangeEnd, limit, revision, countOnly, keysOnly, minModRevision, newestOnly } = request;
+  const range = {
+    key: Buffer.from(key),
+    range_end: rangeEnd,
+    limit,
+    revision,
+    count_only: countOnly,
+    keys_only: keysOnly,
+    min_mod_revision: minModRevision,
+  };
   return newestOnly === true
     ? { ...range, limit: 1, sort_order: 'DESCEND', sort_target: 'MOD', keys_only: true }
     : range;

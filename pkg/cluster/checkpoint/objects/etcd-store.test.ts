@@ -11,12 +11,26 @@ import { planRollback } from './plan-rollback.ts';
 let values: Map<string, Buffer>;
 let store: EtcdObjectStore;
 let requestedRevisions: (number | undefined)[];
+let sentKeys: string[];
+let lastRevision = 0;
+const modRevisions = new Map<string, number>();
+const modRevision = (key: string) => modRevisions.get(key) ?? 0;
 
-async function range({ key: start, rangeEnd, limit, revision }: RangeRequest) {
+async function range({ key: start, rangeEnd, limit, revision, keysOnly, minModRevision = 0 }: RangeRequest) {
   requestedRevisions.push(revision);
-  const all = [...values].filter(([key]) => key >= start && key < String(rangeEnd));
+  const all = [...values].filter(
+    ([key]) => key >= start && key < String(rangeEnd) && modRevision(key) >= minModRevision,
+  );
   all.sort(([left], [right]) => (left < right ? -1 : 1));
-  const items = all.slice(0, limit).map(([key, value]) => ({ key, value, modRevision: 1, version: 1 }));
+  const items = all
+    .slice(0, limit)
+    .map(([key, value]) => ({
+      key,
+      value: keysOnly ? Buffer.alloc(0) : value,
+      modRevision: modRevision(key),
+      version: 1,
+    }));
+  if (!keysOnly) sentKeys.push(...items.map(({ key }) => key));
   return { items, more: items.length < all.length, count: all.length, revision: 100 + requestedRevisions.length };
 }
 
@@ -25,7 +39,9 @@ async function txn({ success }: Txn) {
   if (success.length > 128) throw new Error('too many operations in txn request');
   if (new Set(success.map(({ key }) => key)).size < success.length) throw new Error('duplicate key given');
   let bytes = 0;
+  lastRevision++;
   for (const operation of success) {
+    modRevisions.set(operation.key, lastRevision);
     if (operation.kind === 'put') values.set(operation.key, operation.value);
     else values.delete(operation.key);
     bytes += values.get(operation.key)?.length ?? 0;
@@ -40,6 +56,7 @@ const put = (key: string, text?: string): StoreChange => ({ type: 'put', entry: 
 beforeEach(() => {
   values = new Map([['/registry-of-another/pods/a', Buffer.from('{}')]]);
   requestedRevisions = [];
+  sentKeys = [];
   store = new EtcdObjectStore({ range, txn }, '/registry', 'etcd');
 });
 
@@ -61,6 +78,17 @@ test('a later read has the new value', async () => {
     await store.write([put('widgets/a', JSON.stringify({ count }))]);
     expect((await store.read()).get('widgets/a')?.object).toEqual({ count });
   }
+});
+
+test('a later read transfers only the changed values', async () => {
+  await store.write([put('widgets/same', '{"size":1}'), put('widgets/edited'), put('widgets/deleted')]);
+  await store.read();
+  await store.write([put('widgets/edited', '{"size":2}'), { type: 'delete', entry: entry('widgets/deleted') }]);
+  await store.write([put('widgets/new', '{"size":3}')]);
+  sentKeys = [];
+  const entries = await store.read();
+  expect([...entries.values()].map(({ object }) => object)).toEqual([{ size: 2 }, { size: 3 }, { size: 1 }]);
+  expect(sentKeys).toEqual(['/registry/widgets/edited', '/registry/widgets/new']);
 });
 
 test('values are compared by their content, and encrypted ones by their bytes', () => {

@@ -2,11 +2,12 @@ import type { Transformer } from '../../../apiserver/storage/encryption/transfor
 import { sameContent } from '../../../apiserver/storage/keys.ts';
 import type { StorageResource } from '../../../apiserver/storage/storage.ts';
 import { createValueCodec } from '../../../apiserver/storage/value-codec.ts';
+import { must } from '../../../base/assert.ts';
 import { prefixEnd } from '../../../base/bytes.ts';
 import { attempt } from '../../../base/errors.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { EtcdClient } from '../../../etcd/client/etcd-client.ts';
-import type { TxnOperation } from '../../../etcd/client/requests.ts';
+import type { RangeRequest, TxnOperation } from '../../../etcd/client/requests.ts';
 import type { ObjectStore, StoreChange, StoreEntries, StoreEntry } from './object-store.ts';
 
 const pageSize = 500;
@@ -50,6 +51,10 @@ class EtcdEntry implements StoreEntry {
   }
 }
 
+function byKey(entries: readonly StoreEntry[]): StoreEntries {
+  return new Map(entries.map((entry) => [entry.key, entry]));
+}
+
 /** Splits operations into transactions that etcd accepts. A transaction must not name a key twice. */
 function* inTransactions(operations: readonly TxnOperation[]): Generator<readonly TxnOperation[]> {
   let batch = new Map<string, TxnOperation>();
@@ -90,25 +95,42 @@ export class EtcdObjectStore implements ObjectStore {
   }
 
   async read(only?: readonly string[]): Promise<StoreEntries> {
-    const lists = await Promise.all((only ?? ['']).map((collection) => this.#readRange(collection)));
-    const entries = new Map(lists.flat().map((entry) => [entry.key, entry]));
-    if (only === undefined) this.#known = entries;
-    return entries;
+    if (only === undefined) {
+      this.#known = await this.#readAll();
+      return this.#known;
+    }
+    const ranges = await Promise.all(only.map((collection) => this.#readRange(collection)));
+    return byKey(ranges.flatMap(({ entries }) => entries));
   }
 
-  async #readRange(collection: string): Promise<readonly StoreEntry[]> {
+  /** CRDs can have many megabytes, so this reads the keys, and then only the values that have changed. */
+  async #readAll(): Promise<StoreEntries> {
+    const known = this.#known;
+    if (known.size === 0) return byKey((await this.#readRange('')).entries);
+    const { entries: listed, revision } = await this.#readRange('', { keysOnly: true });
+    const minModRevision = listed
+      .filter((entry) => known.get(entry.key)?.revision !== entry.revision)
+      .reduce((oldest, entry) => Math.min(oldest, entry.revision), revision);
+    const changed = byKey((await this.#readRange('', { revision, minModRevision })).entries);
+    return byKey(listed.map(({ key }) => must(changed.get(key) ?? known.get(key), 'a listed key has a value')));
+  }
+
+  async #readRange(
+    collection: string,
+    options: Pick<RangeRequest, 'revision' | 'keysOnly' | 'minModRevision'> = {},
+  ): Promise<{ readonly entries: readonly StoreEntry[]; readonly revision: number }> {
     const entries: StoreEntry[] = [];
     let start = this.#prefix + collection;
     const rangeEnd = prefixEnd(Buffer.from(start));
-    let revision = 0;
+    let { revision = 0 } = options;
     for (;;) {
-      const page = await this.#client.range({ key: start, rangeEnd, limit: pageSize, revision });
+      const page = await this.#client.range({ ...options, key: start, rangeEnd, limit: pageSize, revision });
       revision ||= page.revision;
       for (const { key, value, modRevision } of page.items) {
         entries.push(this.#entry(key.slice(this.#prefix.length), value, modRevision));
         start = `${key}\0`;
       }
-      if (!page.more) return entries;
+      if (!page.more) return { entries, revision };
     }
   }
 
