@@ -34,6 +34,7 @@ import { nodeCredentials } from '../../pkg/kubelet/images/node-credentials.ts';
 import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts';
 import type { PullingPod } from '../../pkg/kubelet/images/pull-identity.ts';
 import type { PullCredential } from '../../pkg/kubelet/images/pull-secrets.ts';
+import { ignoresSignal } from '../../pkg/kubelet/host/ignores-signal.ts';
 import { Kubelet } from '../../pkg/kubelet/kubelet.ts';
 import { certificateRotation, certifiedClientConfig } from '../../pkg/kubelet/node/client-certificate.ts';
 import {
@@ -84,6 +85,7 @@ type HostDeps = Pick<
   | 'mappedIds'
   | 'missingCapabilities'
   | 'sendSignal'
+  | 'ignoresSignal'
   | 'subordinateIds'
   | 'mounter'
   | 'appArmor'
@@ -178,6 +180,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     sendSignal: (pid, signal) => {
       process.kill(pid, signal);
     },
+    ignoresSignal,
     subordinateIds,
     mounter: new SystemMounter(),
     appArmor: hasAppArmor(),
@@ -238,6 +241,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const kubelet: Kubelet = new Kubelet({
     ...thisHost(options, config, node.name, logger),
     settings: config,
+    fastTimers: options.bool('fast-timers'),
     metricsFormat,
     seLinux: await seLinuxLabels(config),
     identity: node,

@@ -86,6 +86,11 @@ export const kubeletOptions: OptionTable = {
       description: 'Coxswain only: memory capacity of the node, as a quantity, if it may use only part of the host.',
     },
     {
+      name: 'fast-timers',
+      type: 'bool',
+      description: 'Coxswain only: shorten back-offs, the delays of probes, and unused grace periods.',
+    },
+    {
       name: 'image-credential-provider-config',
       type: 'string',
       default: '',

@@ -7,7 +7,7 @@ import {
   rangesOf,
   type ClusterRanges,
 } from '../../pkg/cluster/config/address-ranges.ts';
-import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
+import { type ComponentArg, fastTimersArgs } from '../../pkg/cluster/config/component-settings.ts';
 import { defaultNodeName } from '../../pkg/cluster/config/quick-node.ts';
 
 export const apiPort = 6443;
@@ -74,6 +74,11 @@ export const singleNodeOptions: OptionTable = {
         'Service CIDR. For dual-stack, add an IPv6 CIDR after a comma. With --from, pass that of the snapshot.',
     },
     {
+      name: 'fast-timers',
+      type: 'bool',
+      description: 'Shorten back-offs, the delays of probes, and unused grace periods.',
+    },
+    {
       name: 'extra-args',
       type: 'string',
       default: '[]',
@@ -97,5 +102,6 @@ export function rangesOfOptions(options: Options): ClusterRanges {
 }
 
 export function extraArgsOf(options: Options): readonly ComponentArg[] {
-  return JSON.parse(options.string('extra-args')) as readonly ComponentArg[];
+  const extraArgs = JSON.parse(options.string('extra-args')) as readonly ComponentArg[];
+  return options.bool('fast-timers') ? [...fastTimersArgs, ...extraArgs] : extraArgs;
 }

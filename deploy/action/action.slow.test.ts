@@ -86,6 +86,13 @@ test('a second job restores the nodes and the prepared cluster, and no log has a
   expect(await job({ ...inputs, INPUT_CACHE_KEY: '2' })).toContain('preparing');
 });
 
+test('fast_timers applies to later steps, and does not use a cluster that was cached without it', async () => {
+  const inputs = { INPUT_CACHE_KEY: 'timers', INPUT_PREPARE: 'echo "fast=$COXSWAIN_FAST_TIMERS."' };
+  expect(await job(inputs)).toContain('fast=.');
+  expect(await job({ ...inputs, INPUT_FAST_TIMERS: 'true', GITHUB_ENV: at('variables') })).toContain('fast=1.');
+  expect(read('variables')).toBe('COXSWAIN_FAST_TIMERS=1\n');
+});
+
 test('a failed creation is cleaned up, and a failed cleanup can be ignored', async () => {
   expect(await job({ FAILING: 'create' })).toMatch(/::error::.*\nmain: 1\nkind delete cluster --name=chart-testing/);
   expect(await job({ FAILING: 'delete' })).toContain('post: 1');

@@ -49,6 +49,9 @@ inputs:
   docker_command:
     description: Whether to install a docker command whose exec, cp, stop and other commands act on nodes too.
     default: 'true'
+  fast_timers:
+    description: Whether the job's clusters shorten back-offs, the delays of probes, and unused grace periods.
+    default: 'false'
   prepare:
     description: Bash commands that set the new cluster up. They do not run if the cluster is restored from the cache.
   cache_key:

@@ -8,7 +8,17 @@ import { addLoadBalancer, addRegistry } from './add-ons.mjs';
 import { restoreDirectory, saveDirectory } from './cache.mjs';
 import { installCommands, sourceHash } from './install.mjs';
 import { prepareHost } from './prepare-host.mjs';
-import { input, optionally, run, runnerVariable, runStep, saveState, setOutput, switchInput } from './runner.mjs';
+import {
+  exportVariable,
+  input,
+  optionally,
+  run,
+  runnerVariable,
+  runStep,
+  saveState,
+  setOutput,
+  switchInput,
+} from './runner.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const name = input('cluster_name', 'chart-testing');
@@ -40,7 +50,8 @@ function createCluster(flags = []) {
 function clusterKey(source) {
   const config = input('config') && readFileSync(input('config'), 'utf8');
   const inputs = ['cache_key', 'prepare', 'node_image', 'cloud_provider'].map((each) => input(each));
-  const hash = createHash('sha256').update(JSON.stringify([source, name, config, ...inputs]));
+  const fastTimers = process.env['COXSWAIN_FAST_TIMERS'];
+  const hash = createHash('sha256').update(JSON.stringify([source, name, config, fastTimers, ...inputs]));
   return `coxswain-cluster-${hash.digest('hex').slice(0, 32)}`;
 }
 
@@ -55,6 +66,7 @@ await runStep(async () => {
   if (input('cache_key') && !input('prepare')) throw new Error('cache_key needs the commands of "prepare"');
   if (installsOnly && input('prepare')) throw new Error('"prepare" needs a cluster, so omit install_only');
 
+  if (switchInput('fast_timers')) exportVariable('COXSWAIN_FAST_TIMERS', '1');
   const source = sourceHash(root);
   await prepareHost(path.join(root, 'deploy'));
   saveState('bin', await installCommands(root, { buildKey: `coxswain-build-${source}`, kubectlVersion, withDocker }));

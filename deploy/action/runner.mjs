@@ -29,6 +29,15 @@ export const setOutput = (name, value) => appendFileSync(runnerVariable('GITHUB_
  */
 export const saveState = (name, value) => appendFileSync(runnerVariable('GITHUB_STATE'), `${name}=${value}\n`);
 
+/**
+ * Sets a variable for this step and the later ones.
+ * @type {(name: string, value: string) => void}
+ */
+export function exportVariable(name, value) {
+  appendFileSync(runnerVariable('GITHUB_ENV'), `${name}=${value}\n`);
+  process.env[name] = value;
+}
+
 /** @type {(directory: string) => void} */
 export function addToPath(directory) {
   appendFileSync(runnerVariable('GITHUB_PATH'), `${directory}\n`);

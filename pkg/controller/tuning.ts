@@ -8,6 +8,8 @@ export interface RecyclerTemplate {
 
 /** The periods and limits that controllers read from their context. Flags of kube-controller-manager override them. */
 export interface Tuning {
+  /** Whether the first back-offs of a Job take one second. */
+  readonly fastTimers: boolean;
   readonly autoscalerPeriodMs: number;
   /** The fraction by which a metric may deviate from its target, unless the autoscaler sets its own. */
   readonly autoscalerTolerance: number;
@@ -38,6 +40,7 @@ export interface Tuning {
 }
 
 export const defaultTuning: Tuning = {
+  fastTimers: false,
   autoscalerPeriodMs: 15_000,
   autoscalerTolerance: 0.1,
   autoscalerDownWindowMs: 300_000,

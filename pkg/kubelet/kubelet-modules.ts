@@ -37,6 +37,7 @@ import { swapShareBytes } from './pod/swap.ts';
 import { Prober } from './probes/prober.ts';
 import { runProbe } from './probes/run-probe.ts';
 import { ContainerKiller } from './runtime/container-killer.ts';
+import { ignoresStopSignal } from './runtime/ignores-stop-signal.ts';
 import { PodResizer } from './runtime/pod-resizer.ts';
 import { PodRuntime } from './runtime/pod-runtime.ts';
 import { StartGate } from './runtime/start-gate.ts';
@@ -340,7 +341,13 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
   const { cri, settings, hostInfo } = deps;
   const { devices, stopping, triggers } = below;
   const { version } = settings.features;
-  const killer = new ContainerKiller({ ...deps, version, events: below.events, stopping: stopping.signal });
+  const killer = new ContainerKiller({
+    ...deps,
+    version,
+    events: below.events,
+    stopping: stopping.signal,
+    ignoresStopSignal: deps.fastTimers ? (container) => ignoresStopSignal(deps, container) : undefined,
+  });
   const runtime = makeRuntime(deps, below, killer);
   const startRetries = new StartRetries({ ...deps, ...below });
   const workers = new PodWorkers({

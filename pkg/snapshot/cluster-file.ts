@@ -4,7 +4,7 @@ import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
 /** Increment this when 2.3.0, the first release that reads version 5, could not restore the whole cluster. */
-export const formatVersion = 5;
+export const formatVersion = 6;
 
 export interface SavedTraits {
   readonly kubernetesVersion: KubernetesVersion;
@@ -12,6 +12,8 @@ export interface SavedTraits {
   readonly hasKindNames: boolean;
   /** A node network other than 192.168.1.0/24, a Service range other than the default, or IPv6. */
   readonly hasOwnAddresses: boolean;
+  /** The components of 2.4.0 would reject the flag of this setting. */
+  readonly fastTimers?: boolean;
 }
 
 /**
@@ -19,7 +21,9 @@ export interface SavedTraits {
  * rejects the others. The static pods that kubeadm writes run programs that the images of 2.2.0 lack. 2.1.0 would
  * restore a kind cluster with empty volumes, and 1.36.0 would ignore `kubernetesVersion`.
  */
-export function formatVersionFor({ kubernetesVersion, isQuick, hasKindNames, hasOwnAddresses }: SavedTraits): number {
+export function formatVersionFor(traits: SavedTraits): number {
+  const { kubernetesVersion, isQuick, hasKindNames, hasOwnAddresses, fastTimers } = traits;
+  if (fastTimers) return 6;
   if (!isQuick || hasKindNames) return 5;
   if (hasOwnAddresses) return 4;
   return kubernetesVersion === unrecordedVersion ? 2 : 3;
@@ -45,6 +49,8 @@ export interface ClusterManifest extends ManifestHeader {
   readonly machines: readonly SavedNode[];
   /** The flags of `coxswain single-node`, for a quick cluster. Added in version 2. */
   readonly quick?: readonly string[];
+  /** Added in version 6. */
+  readonly fastTimers?: boolean;
   /** The disk usage of the extracted disks. */
   readonly diskBytes: number;
   /** Images that the nodes have but the file omits, because every installation builds them. */
@@ -74,6 +80,7 @@ export const clusterSchema: ManifestSchema<ClusterManifest> = {
     compression: (value) => value === 'zstd' || value === 'gzip',
     machines: (value) => Array.isArray(value) && value.every(isNode),
     quick: (value) => value === undefined || isStringList(value),
+    fastTimers: (value) => value === undefined || typeof value === 'boolean',
     diskBytes: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
     builtImages: isStringList,
     ownImages: (value) => typeof value === 'object' && value !== null && Object.values(value).every(isStringList),

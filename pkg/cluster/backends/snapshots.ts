@@ -23,7 +23,12 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
   await cluster.mode.objectsInMemory?.flush();
   try {
     const kubernetesVersion = await cluster.mode.runningVersion(cluster, nodes);
-    const settings = { kubernetesVersion, ranges: driver.ranges, quick: driver.quick };
+    const settings = {
+      kubernetesVersion,
+      ranges: driver.ranges,
+      quick: driver.quick,
+      fastTimers: cluster.spec.fastTimers,
+    };
     const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
     const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
     return await use(await copyCluster(stateDirectory, nodes, progress, settings, users));

@@ -59,6 +59,14 @@ export interface EngineHost {
   readonly isLoopback: boolean;
 }
 
+function isSwitchedOn(variable = ''): boolean {
+  return !['', '0', 'false'].includes(variable);
+}
+
 export function isOfflineEnvironment(env: Readonly<Record<string, string | undefined>>): boolean {
-  return !['', '0', 'false'].includes(env['COXSWAIN_OFFLINE'] ?? '');
+  return isSwitchedOn(env['COXSWAIN_OFFLINE']);
+}
+
+export function isFastTimersEnvironment(env: Readonly<Record<string, string | undefined>>): boolean {
+  return isSwitchedOn(env['COXSWAIN_FAST_TIMERS']);
 }

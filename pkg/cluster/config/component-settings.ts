@@ -43,6 +43,7 @@ export interface KubeadmPatch {
 /** How the Kubernetes components of a new cluster differ from their defaults. */
 export interface ComponentSettings {
   readonly kubernetesVersion?: KubernetesVersion | undefined;
+  readonly fastTimers?: boolean | undefined;
   readonly featureGates?: Readonly<Record<string, boolean>> | undefined;
   readonly extraArgs?: readonly ComponentArg[] | undefined;
   readonly extraVolumes?: readonly ComponentVolume[] | undefined;
@@ -67,13 +68,20 @@ function apiVersionsOfGate(name: string): readonly string[] {
   return api === undefined ? [] : [api.groupVersion];
 }
 
+/** The flags that make up the setting `fastTimers`. */
+export const fastTimersArgs: readonly ComponentArg[] = [
+  { component: 'kube-controller-manager', name: 'fast-timers', value: 'true' },
+  { component: 'kubelet', name: 'fast-timers', value: 'true' },
+];
+
 /** All extra flags of a component, including its feature gates. */
 export function argsOf(
   settings: ComponentSettings,
   component: ComponentName,
   node?: string,
 ): readonly Pick<ComponentArg, 'name' | 'value'>[] {
-  const { featureGates = {}, extraArgs = [] } = settings;
+  const { featureGates = {}, fastTimers = false } = settings;
+  const extraArgs = [...(fastTimers ? fastTimersArgs : []), ...(settings.extraArgs ?? [])];
   const gates = Object.entries(featureGates);
   const versions = [...new Set(gates.flatMap(([name, isOn]) => (isOn ? apiVersionsOfGate(name) : [])))];
   // kube-proxy gets only its own gates, because a flag makes its DaemonSet roll out again.

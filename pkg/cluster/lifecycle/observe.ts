@@ -1,7 +1,7 @@
 import { isFreePort } from '../../base/http/free-port.ts';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
 import type { ClusterStatus } from '../backends/backend.ts';
-import { isOfflineEnvironment } from '../config/cluster-settings.ts';
+import { isFastTimersEnvironment, isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { freePort } from '../host/free-port.ts';
 import { hostRoutes } from '../host/host-networks.ts';
 import type { Environment } from '../host/host-user.ts';
@@ -17,8 +17,8 @@ import type { ClusterRequest, ObservedState } from './plan.ts';
 async function savedSpec(root: string, { action, from }: ClusterRequest): Promise<ClusterSpec | undefined> {
   const manifest = action === 'reset' ? await openedManifest(root) : from && (await readManifest(from));
   if (!manifest) return undefined;
-  const { machines, quick, kubernetesVersion = unrecordedVersion } = manifest;
-  const ofProcess = quick === undefined ? { quick: false } : specOfQuickFlags(quick, from ?? root);
+  const { machines, quick, fastTimers, kubernetesVersion = unrecordedVersion } = manifest;
+  const ofProcess = quick === undefined ? { quick: false, fastTimers } : specOfQuickFlags(quick, from ?? root);
   return { kubernetesVersion, runtime: 'containerd', ...specOfNodes(machines), ...ofProcess };
 }
 
@@ -37,6 +37,7 @@ export async function observeCluster(
       : record?.hasAnyPort === true && state === 'stopped' && !holdsApiPort && !(await isFreePort(record.spec.apiPort));
   const host = {
     isOffline: isOfflineEnvironment(env),
+    hasFastTimers: isFastTimersEnvironment(env),
     routes: hostRoutes(),
     freePort: needsPort ? await freePort(request.reservedPorts) : undefined,
   };

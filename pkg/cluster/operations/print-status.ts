@@ -75,6 +75,7 @@ export async function printStatus(
       ...nodes.map((node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${powerState(node)}\n`),
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
+      cluster.spec.fastTimers ? 'Fast timers: on\n' : '',
       dashboardUrl === undefined ? '' : `Dashboard: ${dashboardUrl}\n`,
       tunnel.state === 'running' ? `Tunnel: ${cluster.spec.nodeNetwork}\n` : '',
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,

@@ -8,8 +8,11 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { specOfRanges, type ClusterSpec, type CompleteSpec } from './cluster-spec.ts';
 
 export function quickFlags(spec: CompleteSpec): readonly string[] {
+  const withoutFastTimers = { ...spec, fastTimers: false };
   const args = [
-    ...componentNames.flatMap((component) => argsOf(spec, component).map((arg) => ({ component, ...arg }))),
+    ...componentNames.flatMap((component) =>
+      argsOf(withoutFastTimers, component).map((arg) => ({ component, ...arg })),
+    ),
     ...spec.extraArgs.filter(({ node }) => node !== undefined),
   ];
   const ranges = rangesOf(spec);
@@ -20,6 +23,7 @@ export function quickFlags(spec: CompleteSpec): readonly string[] {
     ...rangeFlag('pod-network-cidr', 'pods'),
     ...rangeFlag('service-cidr', 'services'),
     ...(args.length === 0 ? [] : [`--extra-args=${JSON.stringify(args)}`]),
+    ...(spec.fastTimers ? ['--fast-timers'] : []),
     `--kubernetes-version=${spec.kubernetesVersion}`,
   ];
 }
@@ -52,6 +56,7 @@ export function specOfQuickFlags(flags: readonly string[], origin: string): Clus
   return {
     ...specOfRanges(ranges),
     quick: true,
+    ...(flags.includes('--fast-timers') && { fastTimers: true }),
     kubernetesVersion: findKubernetesVersion(flagValue(flags, 'kubernetes-version') ?? '') ?? unrecordedVersion,
     // The flags of the components include their gates.
     featureGates: {},

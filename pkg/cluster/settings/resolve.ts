@@ -17,6 +17,8 @@ import { freeNodeNetwork } from './range-conflicts.ts';
 export interface HostConditions {
   /** Whether the environment makes clusters offline. */
   readonly isOffline: boolean;
+  /** Whether the environment gives new clusters fast timers. */
+  readonly hasFastTimers?: boolean | undefined;
   /** The IPv4 networks that the host has routes to. */
   readonly routes?: readonly string[] | undefined;
   /** A free port, for a cluster that may have any port and needs one. */
@@ -64,9 +66,10 @@ export function resolveSpec(
   { isRestored = false } = {},
 ): CompleteSpec {
   const given = withChanges({ driver: platformDriver }, request);
+  const preferences = withChanges(profile.spec, { fastTimers: host.hasFastTimers });
   const preferred = specOf(({ name, isSaved, withQuick }) => {
     const fits = hasSetting(given, name) && !(isSaved && isRestored) && (withQuick || given.quick !== true);
-    return fits ? profile.spec[name] : undefined;
+    return fits ? preferences[name] : undefined;
   });
   const spec = withChanges(preferred, given);
   const needsNetwork = hasSetting(spec, 'nodeNetwork') && spec.nodeNetwork === undefined;

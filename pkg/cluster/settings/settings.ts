@@ -65,6 +65,13 @@ export const settings = {
     default: false,
     description: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.',
   }),
+  fastTimers: setting({
+    ...ofCluster,
+    flag: 'fast-timers',
+    type: boolean,
+    default: false,
+    description: 'Shorten back-offs, the delays of probes, and unused grace periods; intended for tests.',
+  }),
   mounts: setting({
     ...ofHost,
     flag: 'mount',

@@ -37,6 +37,7 @@ export interface ClusterCopy {
 export interface SavedSettings {
   readonly kubernetesVersion: KubernetesVersion;
   readonly ranges: ClusterRanges;
+  readonly fastTimers?: boolean;
   /** The flags of a quick cluster. */
   readonly quick: readonly string[] | undefined;
 }
@@ -60,7 +61,7 @@ export async function copyCluster(
   stateDirectory: string,
   nodes: readonly ClusterNode[],
   progress: Progress,
-  { kubernetesVersion, ranges, quick }: SavedSettings,
+  { kubernetesVersion, ranges, quick, fastTimers = false }: SavedSettings,
   imageUsers: readonly ImageUser[] | undefined,
 ): Promise<ClusterCopy> {
   const { root, scripts } = sandboxPathsOf(stateDirectory);
@@ -90,6 +91,7 @@ export async function copyCluster(
       format: 'coxswain-cluster',
       version: formatVersionFor({
         kubernetesVersion,
+        fastTimers,
         isQuick: quick !== undefined,
         hasKindNames: nodes.some(({ hostname }) => hostname !== undefined),
         hasOwnAddresses: hasOwnAddresses(ranges, nodes),
@@ -108,6 +110,7 @@ export async function copyCluster(
         }),
       ),
       ...(quick !== undefined && { quick }),
+      ...(fastTimers && { fastTimers }),
       diskBytes: 1024 * Number.parseInt(await toolboxFor(root).mustRun(['du', '-sk', disks])),
       builtImages: [...new Set(onNodes.filter(isBuilt).map(imageName))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(

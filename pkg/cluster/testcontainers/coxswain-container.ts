@@ -16,7 +16,7 @@ import { formerImage } from '../drivers/docker/image-names.ts';
 import { ensureNodeImage } from '../drivers/docker/node-image.ts';
 import { officialImage } from '../drivers/docker/pull-image.ts';
 import { rangesOf } from '../config/address-ranges.ts';
-import { isOfflineEnvironment } from '../config/cluster-settings.ts';
+import { isFastTimersEnvironment, isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
@@ -56,6 +56,7 @@ const startupMs = 120_000;
 export class CoxswainContainer extends GenericContainer {
   readonly #image: string;
   #flags: readonly string[] = [];
+  #fastTimers: boolean | undefined;
   #saved: string | undefined;
   #versionFlags: readonly string[] = [];
   /** By default, uses the node image of this release, which the first start pulls or builds. */
@@ -84,6 +85,12 @@ export class CoxswainContainer extends GenericContainer {
   withKubernetesVersion(version: string): this {
     const parsed = parseKubernetesVersion('withKubernetesVersion', version);
     this.#versionFlags = parsed === undefined ? [] : [`--kubernetes-version=${parsed}`];
+    return this;
+  }
+
+  /** Shortens back-offs, the delays of probes, and unused grace periods. Default: `$COXSWAIN_FAST_TIMERS`. */
+  withFastTimers(isEnabled = true): this {
+    this.#fastTimers = isEnabled;
     return this;
   }
 
@@ -118,11 +125,13 @@ export class CoxswainContainer extends GenericContainer {
     }
     await this.#applyHostSettings(await engineFacts(dockerode));
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
+    const hasFastTimers = this.#fastTimers ?? isFastTimersEnvironment({ ...process.env, ...this.environment });
     this.createOpts.Cmd = [
       'cluster',
       `--tls-san=${names.join(',')}`,
       ...savedFlags,
       ...this.#versionFlags,
+      ...(hasFastTimers ? ['--fast-timers'] : []),
       ...this.#flags,
     ];
     const output: string[] = [];

@@ -1,5 +1,6 @@
 import { parseTime } from '../../api/meta/time.ts';
 import { containerStatus, isSidecar, podCondition } from '../../api/pod.ts';
+import { fastBackoffMs } from '../../base/fast-timers.ts';
 import type { ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 
 const baseMs = 10_000;
@@ -30,8 +31,10 @@ export function continueStreak(
 }
 
 /** Returns how long the next pod must still wait. */
-export function backoffLeftMs({ count, lastMs }: FailureStreak, nowMs: number): number {
-  return count === 0 ? 0 : Math.max(0, lastMs + Math.min(maxMs, baseMs * 2 ** (count - 1)) - nowMs);
+export function backoffLeftMs({ count, lastMs }: FailureStreak, nowMs: number, fastTimers = false): number {
+  if (count === 0) return 0;
+  const delayMs = fastTimers ? fastBackoffMs(count) : baseMs * 2 ** (count - 1);
+  return Math.max(0, lastMs + Math.min(maxMs, delayMs) - nowMs);
 }
 
 /** Returns when the last container exited. If one has not, or none is known, returns an estimate for the pod. */

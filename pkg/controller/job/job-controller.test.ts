@@ -320,6 +320,7 @@ test('only failures since the last success delay the next pod', () => {
     }) as unknown as Pod;
   const three = continueStreak(noFailures, [], [at(1), at(2), at(3)]);
   expect([three, backoffLeftMs(three, 3000)]).toEqual([{ count: 3, lastMs: 3000 }, 40_000]);
+  expect(backoffLeftMs(three, 3000, true)).toBe(1000);
   expect(continueStreak(three, [at(5)], [at(4), at(6)])).toEqual({ count: 1, lastMs: 6000 });
   expect(continueStreak(three, [at(5)], [])).toBe(noFailures);
   expect(continueStreak(three, [], [])).toBe(three);

@@ -118,8 +118,8 @@ class JobController {
       await tryEach(owned, (pod) => this.#release(pod, signal));
       return undefined;
     }
-    const { clock, features } = this.#context;
-    const plan = planJob(job, owned, clock.nowMs(), features, this.#streaks.get(key));
+    const { clock, features, tuning } = this.#context;
+    const plan = planJob(job, owned, clock.nowMs(), features, this.#streaks.get(key), tuning.fastTimers);
     let succeeded = false;
     try {
       const result = await this.#carryOut(key, job, plan, expectationsMet, signal);

@@ -152,6 +152,7 @@ export function planJob(
   nowMs: number,
   features: Features,
   before: FailureStreak = noFailures,
+  fastTimers = false,
 ): JobPlan {
   const active = pods.filter(isPodActive);
   const terminating = pods.filter((pod) => isPodTerminating(pod) && !isPodTerminal(pod));
@@ -166,11 +167,11 @@ export function planJob(
   const awaited = replacesFailedOnly(job) ? terminating : [];
   const mayCreate = outcome === undefined && isManaged(job) && job.spec.suspend !== true && surplus.length === 0;
   const wanted = mayCreate ? missing(job, counted, staying, awaited) : [];
-  const waits = wanted.map((index) =>
-    job.spec.backoffLimitPerIndex === undefined
-      ? backoffLeftMs(streak, nowMs)
-      : indexWaitMs(counted.awaiting.get(index ?? -1), nowMs),
-  );
+  const waits = wanted.map((index) => {
+    const failures =
+      job.spec.backoffLimitPerIndex === undefined ? streak : indexStreak(counted.awaiting.get(index ?? -1));
+    return backoffLeftMs(failures, nowMs, fastTimers);
+  });
   const create = wanted.filter((_, at) => waits[at] === 0);
   const leaving = terminating.length + surplus.length;
   const allCounted =
@@ -358,11 +359,9 @@ function missing(
   return free.slice(0, count);
 }
 
-/** Returns the remaining back-off of an index when backoffLimitPerIndex is set. */
-function indexWaitMs(replaced: Pod | undefined, nowMs: number): number {
-  return replaced === undefined
-    ? 0
-    : backoffLeftMs({ count: failuresBefore(replaced) + 1, lastMs: finishedMs(replaced) }, nowMs);
+/** Returns the failures of an index when backoffLimitPerIndex is set. */
+function indexStreak(replaced: Pod | undefined): FailureStreak {
+  return replaced === undefined ? noFailures : { count: failuresBefore(replaced) + 1, lastMs: finishedMs(replaced) };
 }
 
 function conditionsOf(

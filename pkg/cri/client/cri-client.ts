@@ -374,6 +374,12 @@ export class CriClient {
     const chainId = readInfo(info?.['info'], 'chainID');
     return typeof chainId === 'string' ? chainId : undefined;
   }
+  /** Returns undefined if the image does not exist or the runtime does not report its configuration. */
+  async imageStopSignal(image: string): Promise<string | undefined> {
+    const { info } = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image }, verbose: true });
+    const config = readInfo(info?.['info'], 'imageSpec', 'config') as { readonly StopSignal?: string } | undefined;
+    return config && (config.StopSignal || 'SIGTERM');
+  }
   /** Returns the image reference to create containers with. */
   async pullImage(
     image: ImageSpec,

@@ -96,7 +96,7 @@ export class ImagePuller {
   readonly #clock: Clock;
   readonly #events: PodEvents;
   readonly #parallelMax: number;
-  readonly #backoff = new UntilRollback(() => new CrashBackoff(10_000, 300_000));
+  readonly #backoff: UntilRollback<CrashBackoff>;
   readonly #pulling = new Map<string, Pulling>();
   readonly #waiting: (() => void)[] = [];
   readonly #pullingMs = new Map<string, number>();
@@ -112,6 +112,7 @@ export class ImagePuller {
       readonly cri: Runtime;
       readonly clock: Clock;
       readonly events: PodEvents;
+      readonly fastTimers?: boolean;
       readonly onPulled?: () => void;
       /** Without records, every pod may use any image on the node. */
       readonly records?: PullRecords;
@@ -122,6 +123,7 @@ export class ImagePuller {
     options: ImagePullerOptions,
   ) {
     this.#cri = deps.cri;
+    this.#backoff = new UntilRollback(() => new CrashBackoff({ fastTimers: deps.fastTimers }));
     this.#clock = deps.clock;
     this.#events = deps.events;
     this.#parallelMax = options.parallelMax;

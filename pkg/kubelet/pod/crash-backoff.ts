@@ -1,10 +1,19 @@
+import { fastBackoffMs } from '../../base/fast-timers.ts';
+
 /** The first and the maximum delay after a crash. */
-export const crashBackoffFirstMs = 10_000;
+const crashBackoffFirstMs = 10_000;
 export const crashBackoffMaxMs = 300_000;
 /** A container that ran this long counts as healthy, regardless of the maximum delay. */
 const usualHealthyMs = 600_000;
 
+interface CrashBackoffOptions {
+  readonly maxMs?: number;
+  readonly healthyMs?: number;
+  readonly fastTimers?: boolean | undefined;
+}
+
 interface Entry {
+  readonly failures: number;
   readonly delayMs: number;
   readonly sinceMs: number;
 }
@@ -19,11 +28,11 @@ interface Entry {
  */
 export class CrashBackoff {
   readonly #entries = new Map<string, Entry>();
-  readonly #firstMs: number;
+  readonly #fastTimers: boolean;
   readonly #maxMs: number;
   readonly #healthyMs: number;
-  constructor(firstMs = crashBackoffFirstMs, maxMs = crashBackoffMaxMs, healthyMs = usualHealthyMs) {
-    this.#firstMs = firstMs;
+  constructor({ maxMs = crashBackoffMaxMs, healthyMs = usualHealthyMs, fastTimers = false }: CrashBackoffOptions = {}) {
+    this.#fastTimers = fastTimers;
     this.#maxMs = maxMs;
     this.#healthyMs = healthyMs;
   }
@@ -41,9 +50,9 @@ export class CrashBackoff {
   /** Call at each start to increase the next delay. */
   next(key: string, endedMs: number, nowMs: number): void {
     const entry = this.#entries.get(key);
-    const delayMs =
-      entry === undefined || this.#expired(entry, endedMs) ? this.#firstMs : Math.min(entry.delayMs * 2, this.#maxMs);
-    this.#entries.set(key, { delayMs, sinceMs: nowMs });
+    const failures = entry === undefined || this.#expired(entry, endedMs) ? 1 : entry.failures + 1;
+    const delayMs = this.#fastTimers ? fastBackoffMs(failures) : crashBackoffFirstMs * 2 ** (failures - 1);
+    this.#entries.set(key, { failures, delayMs: Math.min(delayMs, this.#maxMs), sinceMs: nowMs });
   }
   forget(prefix: string): void {
     for (const key of this.#entries.keys()) if (key.startsWith(prefix)) this.#entries.delete(key);

@@ -22,6 +22,12 @@ export function signalNumber(name: string): number | undefined {
   return number >= realTimeMin && number <= realTimeMax ? number : undefined;
 }
 
+/** Like `signalNumber`, but also reads the other forms of a Dockerfile's STOPSIGNAL: QUIT, sigquit and 3. */
+export function imageSignalNumber(text: string): number | undefined {
+  if (/^\d+$/.test(text)) return Number(text);
+  return signalNumber(text.toUpperCase().replace(/^(SIG)?/, 'SIG'));
+}
+
 /** Returns a signal's name in CRI, where SIGRTMIN+3 is SIGRTMINPLUS3. */
 export function runtimeSignalName(name: string): string {
   return name.replace('+', 'PLUS').replace('-', 'MINUS');

@@ -76,7 +76,7 @@ test.each([
 });
 
 test('the crash back-off resets after ten minutes, regardless of its maximum delay', () => {
-  const backoff = new CrashBackoff(10_000, 10_000);
+  const backoff = new CrashBackoff({ maxMs: 10_000 });
   backoff.next('k', 0, 0);
   expect(backoff.remainingMs('k', 21_000, 21_000)).toBe(10_000);
   expect(backoff.remainingMs('k', 601_000, 601_000)).toBe(0);
@@ -380,4 +380,13 @@ test("a token is owned by the pod's user; with several users it is readable by a
 test("the link to a log contains the pod's name and has a valid length", () => {
   expect(logLinkName(pod(), 'c', 'abc')).toBe('web_shop_c-abc.log');
   expect(logLinkName(pod(), 'c', 'a'.repeat(300))).toHaveLength(255);
+});
+
+test('with fast timers, the first back-offs take a second, and later ones reach the usual maximum', () => {
+  const backoff = new CrashBackoff({ fastTimers: true });
+  const seconds = Array.from({ length: 12 }, () => {
+    backoff.next('key', 0, 0);
+    return backoff.delayMs('key') / 1000;
+  });
+  expect(seconds).toEqual([1, 1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 300]);
 });

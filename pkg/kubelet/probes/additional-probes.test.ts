@@ -6,7 +6,7 @@ import { webPod } from '../testing/web-pod.ts';
 import { Prober } from './prober.ts';
 
 /** Starts containers whose probes pass while `program.isHealthy` is set. The first one has the ID `0`. */
-function start(probes: Partial<Container>, { count = 1, probeMs = 0 } = {}) {
+function start(probes: Partial<Container>, { count = 1, probeMs = 0, fastTimers = false } = {}) {
   const deps = new VirtualDependencies();
   const { clock } = deps;
   const program = { isHealthy: false };
@@ -18,7 +18,9 @@ function start(probes: Partial<Container>, { count = 1, probeMs = 0 } = {}) {
     return { outcome: program.isHealthy ? 'success' : 'failure', output: '' };
   };
   const events = { container: jest.fn() };
-  const prober = new Prober(stub({ ...deps, runProbe, events, hostIp: () => '192.0.2.1', onChange: jest.fn() }));
+  const prober = new Prober(
+    stub({ ...deps, fastTimers, runProbe, events, hostIp: () => '192.0.2.1', onChange: jest.fn() }),
+  );
   const names = Array.from({ length: count }, (_, index) => String(index));
   const pod = webPod({ containers: names.map((name) => ({ name, ...probes })) });
   const containers = names.map((name) => ({ id: name, name, state: 'CONTAINER_RUNNING', startedAtNs: startMs * 1e6 }));
@@ -100,4 +102,45 @@ test.each([
   expect(new Set(attempts.map(({ id }) => id)).size).toBe(40);
   prober.stop();
   expect(clock.pendingTimers).toBe(0);
+});
+
+describe('with fast timers', () => {
+  const fastTimers = true;
+  const delayed = { initialDelaySeconds: 30, failureThreshold: 1 };
+
+  test('a container starts and becomes ready during the initial delays, without events', async () => {
+    const { clock, program, prober, events } = start(
+      { startupProbe: delayed, readinessProbe: delayed },
+      { fastTimers },
+    );
+    await clock.advanceAsync(2000);
+    program.isHealthy = true;
+    await clock.advanceAsync(200);
+    expect(prober.started('0')).toBe(true);
+    expect(prober.ready('0')).toBe(true);
+    program.isHealthy = false;
+    await clock.advanceAsync(25_000);
+    expect(prober.ready('0')).toBe(true);
+    expect(events.container).not.toHaveBeenCalled();
+    await clock.advanceAsync(5000);
+    expect(prober.ready('0')).toBe(false);
+    expect(prober.startupFailed('0')).toBe(false);
+  });
+
+  test.each(['startupProbe', 'livenessProbe'])('a %s kills no container sooner', async (kind) => {
+    const { clock, prober, events } = start({ [kind]: delayed }, { fastTimers });
+    await clock.advanceAsync(29_999);
+    expect(events.container).not.toHaveBeenCalled();
+    await clock.advanceAsync(1);
+    expect(prober.startupFailed('0') || prober.livenessFailed('0')).toBe(true);
+  });
+
+  test('two required successes are still a period apart', async () => {
+    const { clock, program, prober } = start({ readinessProbe: { ...delayed, successThreshold: 2 } }, { fastTimers });
+    program.isHealthy = true;
+    await clock.advanceAsync(9999);
+    expect(prober.ready('0')).toBe(false);
+    await clock.advanceAsync(1);
+    expect(prober.ready('0')).toBe(true);
+  });
 });

@@ -100,6 +100,9 @@ interface Watched extends ContainerProbe {
  * counts against it. Startup and readiness probes also run at once, so that a healthy container does not wait.
  * Until a new container is ready for the first time, its readiness probe also runs between the periods. Only a success
  * of such an additional attempt counts.
+ *
+ * With `fastTimers`, startup probes have additional attempts too, and both kinds run during their initial delay. Their
+ * failures count only from the time at which they would count without the setting.
  */
 export class Prober implements ProbeVerdicts {
   readonly #runProbe: RunProbe;
@@ -113,6 +116,7 @@ export class Prober implements ProbeVerdicts {
   /** When each pod was first seen, on the monotonic clock. */
   readonly #seenMs = new Map<string, number>();
   readonly #startedAtMs: number;
+  readonly #fastTimers: boolean;
   constructor(deps: {
     readonly runProbe: RunProbe;
     readonly clock: Clock;
@@ -120,6 +124,7 @@ export class Prober implements ProbeVerdicts {
     readonly events: PodEvents;
     readonly hostIp: () => string;
     readonly onChange: (uid: string) => void;
+    readonly fastTimers?: boolean;
   }) {
     this.#runProbe = deps.runProbe;
     this.#clock = deps.clock;
@@ -128,6 +133,7 @@ export class Prober implements ProbeVerdicts {
     this.#hostIp = deps.hostIp;
     this.#onChange = deps.onChange;
     this.#additional = new AdditionalProbes(deps.clock);
+    this.#fastTimers = deps.fastTimers ?? false;
     this.#startedAtMs = deps.clock.nowMs();
   }
 
@@ -238,7 +244,7 @@ export class Prober implements ProbeVerdicts {
     const watched: Watched = {
       ...what,
       timer: undefined,
-      wantsAdditional: !adopted && what.kind === 'readiness' && (what.probe.successThreshold ?? 1) === 1,
+      wantsAdditional: !adopted && this.#allowsAdditional(what),
       isEarly: false,
       tickMs: 0,
       streak: 0,
@@ -254,12 +260,30 @@ export class Prober implements ProbeVerdicts {
     else this.#scheduleFirst(watched);
   }
 
+  #allowsAdditional({ kind, probe }: ContainerProbe): boolean {
+    if (kind === 'startup') return this.#fastTimers;
+    return kind === 'readiness' && (probe.successThreshold ?? 1) === 1;
+  }
+
   #scheduleFirst(watched: Watched): void {
     const initialMs = this.#initialDelayMs(watched);
     const regularMs = this.#regularDelayMs(watched, initialMs);
-    watched.isEarly =
-      watched.kind === 'readiness' ? initialMs === 0 : watched.kind === 'startup' && initialMs < regularMs;
-    this.#schedule(watched, watched.kind === 'liveness' ? regularMs : initialMs);
+    if (watched.kind === 'liveness') return this.#schedule(watched, regularMs);
+    const firstMs = this.#fastTimers ? 0 : initialMs;
+    watched.isEarly = watched.kind === 'readiness' ? firstMs === 0 : firstMs < regularMs;
+    this.#schedule(watched, firstMs);
+  }
+
+  /** A failure before the regular schedule causes no event, and only ends a row of successes. */
+  #retryEarlyFailure(watched: Watched, periodMs: number): void {
+    const initialMs = this.#initialDelayMs(watched);
+    watched.last = undefined;
+    watched.tickMs = 0;
+    if (watched.kind === 'startup') {
+      this.#schedule(watched, this.#regularDelayMs(watched, Math.max(1, initialMs)));
+    } else {
+      this.#schedule(watched, Math.max(readinessRetryMs, Math.min(initialMs, periodMs)));
+    }
   }
 
   /** Returns the time until the first of the pod's periods that begins after at least `leastMs`. */
@@ -284,21 +308,19 @@ export class Prober implements ProbeVerdicts {
   async #tick(watched: Watched): Promise<void> {
     const periodMs = (watched.probe.periodSeconds ?? 10) * 1000;
     // Other probes are scheduled when the container has started.
-    if (watched.kind === 'startup' ? watched.verdict === 'success' : !this.started(watched.containerId)) return;
-    const { isEarly } = watched;
+    if (watched.kind !== 'startup' && !this.started(watched.containerId)) return;
+    const isEarly =
+      watched.isEarly || (this.#fastTimers && watched.kind === 'readiness' && this.#initialDelayMs(watched) > 0);
     Object.assign(watched, { timer: undefined, isEarly: false });
     if (watched.tickMs === 0) watched.tickMs = this.#clock.monotonicMs() + periodMs;
     // As upstream, a probe never runs twice at the same time.
     if (watched.additionalAttempt !== undefined) await watched.additionalAttempt;
+    if (watched.kind === 'startup' && watched.verdict === 'success') return;
     const startMs = this.#clock.monotonicMs();
     const result = await this.#attempt(watched);
     if (watched.stopped) return;
     if (watched.wantsAdditional && !isSuccess(result)) this.#beginAdditional(watched);
-    if (isEarly && !isSuccess(result)) {
-      watched.tickMs = 0;
-      this.#schedule(watched, watched.kind === 'readiness' ? readinessRetryMs : this.#regularDelayMs(watched, 1));
-      return;
-    }
+    if (isEarly && !isSuccess(result)) return this.#retryEarlyFailure(watched, periodMs);
     watched.results[resultNames[result.outcome]]++;
     // Upstream does not time failures.
     if (result.outcome !== 'failure') {

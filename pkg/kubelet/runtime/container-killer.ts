@@ -28,6 +28,11 @@ function boundedGrace(seconds: number, secondsMin = forcedSecondsMin): number {
 /** Interval between checks whether a container exited after our own signal. */
 const exitPollMs = 100;
 
+/** With --fast-timers, the time after which a container that has ignored its stop signal is killed. */
+const earlyKillMs = 1000;
+
+type IgnoresStopSignal = (container: RuntimeContainer) => Promise<boolean>;
+
 interface Ending {
   readonly containerId: string;
   deadlineMs: number;
@@ -63,6 +68,7 @@ export class ContainerKiller {
   readonly #stopping: AbortSignal;
   readonly #version: HookDeps['version'];
   readonly #sendSignal: (pid: number, signal: number) => void;
+  readonly #ignoresStopSignal: IgnoresStopSignal | undefined;
   readonly #ending = new Map<string, Set<Ending>>();
   constructor(deps: {
     readonly version: HookDeps['version'];
@@ -72,6 +78,8 @@ export class ContainerKiller {
     readonly logger: Logger;
     readonly stopping: AbortSignal;
     readonly sendSignal: (pid: number, signal: number) => void;
+    /** Set if the containers for which it is true do not get their grace period. */
+    readonly ignoresStopSignal?: IgnoresStopSignal | undefined;
   }) {
     this.#cri = deps.cri;
     this.#clock = deps.clock;
@@ -80,6 +88,7 @@ export class ContainerKiller {
     this.#stopping = deps.stopping;
     this.#version = deps.version;
     this.#sendSignal = deps.sendSignal;
+    this.#ignoresStopSignal = deps.ignoresStopSignal;
   }
 
   /**
@@ -119,9 +128,11 @@ export class ContainerKiller {
     };
     const set = this.#ending.get(uid) ?? new Set();
     this.#ending.set(uid, set.add(ending));
+    let earlyKill: Timer | undefined;
     try {
       await this.#preStop(container, pod, ending, podIp);
       if (turn !== undefined) await this.#inTime(turn, ending);
+      earlyKill = await this.#scheduleEarlyKill(container);
       if (await this.#ownSignal(container, pod)) {
         ending.signalled = true;
         ending.deadlineMs = Math.max(ending.deadlineMs, this.#clock.monotonicMs() + stopSecondsMin * 1000);
@@ -132,9 +143,28 @@ export class ContainerKiller {
       const left = Math.ceil((ending.deadlineMs - this.#clock.monotonicMs()) / 1000);
       await this.#cri.stopContainer(container.id, Math.max(stopSecondsMin, left));
     } finally {
+      earlyKill?.cancel();
       set.delete(ending);
       if (set.size === 0) this.#ending.delete(uid);
     }
+  }
+
+  /**
+   * Kills a container that ignores its stop signal both before that is sent and a second later. One check is not
+   * enough: a program may remove its handler while it shuts down, or install it just before the signal arrives.
+   */
+  async #scheduleEarlyKill(container: RuntimeContainer): Promise<Timer | undefined> {
+    const ignoresStopSignal = this.#ignoresStopSignal;
+    if (ignoresStopSignal === undefined || container.annotations[preStopAnnotation] !== undefined) return undefined;
+    const keepGracePeriod = (err: unknown): false => {
+      this.#logger.debug({ container: container.id, cause: errorMessage(err) }, 'the container keeps its grace period');
+      return false;
+    };
+    if (!(await ignoresStopSignal(container).catch(keepGracePeriod))) return undefined;
+    const killIfIgnored = async (): Promise<void> => {
+      if (await ignoresStopSignal(container)) await this.#cri.stopContainer(container.id, 0);
+    };
+    return this.#clock.after(earlyKillMs, () => void killIfIgnored().catch(keepGracePeriod));
   }
 
   async #preStop(container: RuntimeContainer, pod: Pod | undefined, ending: Ending, podIp: string): Promise<void> {

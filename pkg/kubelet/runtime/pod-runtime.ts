@@ -18,7 +18,7 @@ import { RetrySchedule } from '../contracts/retry-schedule.ts';
 import { ImageError } from '../images/image-puller.ts';
 import { computeActions, type PodActions } from '../pod/actions.ts';
 import { probeGraceSeconds, type ProbeVerdicts } from '../pod/container-kill.ts';
-import { CrashBackoff, crashBackoffFirstMs } from '../pod/crash-backoff.ts';
+import { CrashBackoff } from '../pod/crash-backoff.ts';
 import { podDns, podHostname } from '../pod/dns.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import { requirementsOf } from '../pod/resources.ts';
@@ -59,6 +59,7 @@ export interface PodRuntimeDeps extends CreateContainerDeps {
   readonly logLinksDir: string;
   readonly resizer: PodResizer;
   readonly restartDelayMsMax: number;
+  readonly fastTimers?: boolean;
   readonly defaultSysctls: Readonly<Record<string, string>>;
   readonly userNamespaces: Pick<UserNamespaces, 'of'>;
   readonly hostImages?: Pick<HostImages, 'prepareForUserNamespace'>;
@@ -92,8 +93,7 @@ export class PodRuntime {
   readonly #resizeRetries = new Map<string, RetrySchedule>();
   constructor(deps: PodRuntimeDeps) {
     this.#deps = deps;
-    const { restartDelayMsMax: maxMs } = deps;
-    this.#backoff = new CrashBackoff(Math.min(crashBackoffFirstMs, maxMs), maxMs);
+    this.#backoff = new CrashBackoff({ maxMs: deps.restartDelayMsMax, fastTimers: deps.fastTimers });
   }
 
   /** Returns why containers of the pod do not run, by container name. */

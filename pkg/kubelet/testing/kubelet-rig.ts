@@ -194,6 +194,7 @@ export class KubeletRig {
       cgroups: this.cgroups,
       slices: this.slices,
       sendSignal: () => undefined,
+      ignoresSignal: () => Promise.resolve(false),
       subordinateIds: async () => Promise.resolve(this.subordinateIds),
       cri: faultyRun === undefined ? this.runtime : faultyRuntime(this.runtime, faultyRun),
       snapshots: {

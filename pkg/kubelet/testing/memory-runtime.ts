@@ -342,6 +342,9 @@ export class MemoryRuntime implements ContainerRuntime {
   imageFilesystems(): Promise<readonly FilesystemUsage[]> {
     return this.#call('imageFilesystems', () => []);
   }
+  imageStopSignal(): Promise<string> {
+    return this.#call('imageStopSignal', () => 'SIGTERM');
+  }
   imageChainId(): Promise<undefined> {
     return this.#call('imageChainId', () => undefined);
   }

@@ -28,6 +28,8 @@ export interface KubeletDeps extends ServiceDependencies {
   /** If unset, the dashboard does not show the steps of this kubelet. */
   readonly steps?: StepRecorder;
   readonly settings: KubeletSettings;
+  /** Shortens back-offs, the delays of probes, and the grace periods that containers do not use. */
+  readonly fastTimers?: boolean;
   /** Set if /metrics has native histograms. */
   readonly metricsFormat?: MetricsFormat | undefined;
   readonly hostInfo: HostInfo;
@@ -44,6 +46,7 @@ export interface KubeletDeps extends ServiceDependencies {
   /** Undefined if the host does not run systemd. */
   readonly slices: SliceUnits | undefined;
   readonly sendSignal: (pid: number, signal: number) => void;
+  readonly ignoresSignal: (pid: number, signal: number) => Promise<boolean>;
   /** The subordinate IDs for pods with user namespaces, if the administrator has configured them. */
   readonly subordinateIds: () => Promise<IdRange | undefined>;
   /** The number of user IDs, starting at 0, that exist in the kubelet's user namespace. */

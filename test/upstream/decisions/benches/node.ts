@@ -1,5 +1,5 @@
 import { type ImageUse, outdatedImages, removableImages } from '../../../../pkg/kubelet/images/image-gc.ts';
-import { CrashBackoff, crashBackoffFirstMs } from '../../../../pkg/kubelet/pod/crash-backoff.ts';
+import { CrashBackoff } from '../../../../pkg/kubelet/pod/crash-backoff.ts';
 import { comparison, type Bench } from '../comparison.ts';
 
 interface ImageRecord {
@@ -42,7 +42,7 @@ export const comparisons: Bench['comparisons'] = {
     ) => {
       const maxMs = maxContainerRestartPeriodSeconds * 1000;
       // The recording uses the library's default reset time. The kubelet sets its own.
-      const backoff = new CrashBackoff(Math.min(crashBackoffFirstMs, maxMs), maxMs, 2 * maxMs);
+      const backoff = new CrashBackoff({ maxMs, healthyMs: 2 * maxMs });
       let nowMs = 0;
       const waits = runsForSeconds.map((seconds) => {
         const endedMs = nowMs + seconds * 1000;
