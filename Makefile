@@ -257,6 +257,10 @@ costs: node_modules ## Compare the cost of hot paths with the last release (COST
 	@$(if $(WRITE),echo 'Only "make release" writes the baseline. Accept an increase in test/bench/costs/accepted.json.' >&2; exit 2)
 	@$(COSTS)
 
+bench-suite: node_modules dist/coxswain.cjs ## Compare the steps of a test suite with upstream's components (ONLY, CHECKOUT, BENCH_ROUNDS, WAITS=0; needs root)
+	@deploy/fetch-clients.sh
+	@npx tsx test/bench/suite/main.ts
+
 bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (BASELINE=upstream, WORKERS, OPERATOR=cert-manager, CHECKOUT, BENCH_ROUNDS, COMMAND=up|kind, FLAGS, QUICK=1, EMPTY_CACHE=1, ARCHIVES=1, PORT, IDLE=0, RESTORE=0; needs root)
 
 bench-images: node_modules cached-images ## Measure loading and building images (CHECKOUT, ONLY, WORKERS, IMAGE_MB, REBUILDS, BENCH_ROUNDS; needs root)
