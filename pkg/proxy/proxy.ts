@@ -231,12 +231,13 @@ export class Proxy implements Runnable {
 
   async #sync(): Promise<void> {
     const { clock, logger } = this.#deps;
-    const { family, nodeName } = this.#config;
+    const { family, nodeName, features } = this.#config;
     const startMs = clock.monotonicMs();
     const received = this.#received.splice(0);
     const node = this.#deps.nodes.get(nodeName);
     const options = this.#currentOptions(node);
-    const changes = this.#ports.update(viewpoint(nodeName, node, family));
+    const ignoresExternalIps = features.atLeast('1.36') && !features.enabled('AllowServiceExternalIPs');
+    const changes = this.#ports.update({ ...viewpoint(nodeName, node, family), ignoresExternalIps });
     if (family === 'IPv6' && this.#ports.isEmpty && this.#written === undefined && !(await this.#hasLeftovers()))
       return;
     const rewriteAll = clock.monotonicMs() >= this.#rewriteDueMs || (await this.#wasFlushed());

@@ -44,6 +44,7 @@ export interface ServicePortModel {
 /** The address family and the location of this proxy. */
 export interface Viewpoint extends ProxyLocation {
   readonly family: IpFamily;
+  readonly ignoresExternalIps?: boolean;
 }
 
 const isLabelledHeadless = ({ metadata }: Service | EndpointSlice): boolean =>
@@ -121,7 +122,7 @@ function portModel(
     clusterIp,
     port: port.port,
     nodePort: external ? (port.nodePort ?? 0) : 0,
-    externalIps: ours(spec.externalIPs),
+    externalIps: view.ignoresExternalIps ? none : ours(spec.externalIPs),
     loadBalancerIps: ours(
       status.loadBalancer?.ingress?.filter((row) => row.ipMode !== 'Proxy').map((row) => row.ip ?? ''),
     ),

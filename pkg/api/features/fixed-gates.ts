@@ -12,7 +12,6 @@ const rows: Readonly<Record<string, GateHistory>> = {
   AllowInsecureKubeletCertificateSigningRequests: { '1.34': 'deprecatedOff' },
   AllowOverwriteTerminationGracePeriodSeconds: { '1.34': 'deprecatedOff', '1.35': 'lockedOff', '1.38': 'removed' },
   AllowParsingUserUIDFromCertAuth: { '1.34': 'beta' },
-  AllowServiceExternalIPs: { '1.36': 'gaUnlocked' },
   AllowServiceLBStatusOnNonLB: { '1.34': 'lockedOff', '1.35': 'removed' },
   AnonymousAuthConfigurableEndpoints: { '1.34': 'ga', '1.37': 'removed' },
   AnyVolumeDataSource: { '1.34': 'ga', '1.37': 'removed' },

@@ -7,6 +7,7 @@ const kubelet = 'kubelet';
 const proxy = 'kube-proxy';
 
 const rows = {
+  AllowServiceExternalIPs: { history: { '1.36': 'gaUnlocked' }, components: [proxy] },
   AllowUnsafeMalformedObjectDeletion: { history: { '1.34': 'alpha', '1.37': 'beta' }, components: [apiserver] },
   AtomicWriteVolumeUserFields: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [apiserver] },
   AuthorizePodWebsocketUpgradeCreatePermission: { history: { '1.35': 'beta', '1.38': 'ga' }, components: [apiserver] },

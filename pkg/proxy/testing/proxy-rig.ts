@@ -1,4 +1,3 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
@@ -14,6 +13,7 @@ import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
 import { IptablesWriter } from '../iptables/iptables-writer.ts';
+import { proxyFeatures } from '../proxy-features.ts';
 import { Proxy } from '../proxy.ts';
 import type { RuleWriter } from '../rule-writer.ts';
 import { serviceKeyOf } from '../service-ports.ts';
@@ -89,8 +89,10 @@ export class ProxyRig {
       return byIndex(...args);
     };
     const { run } = this.kernel;
+    const { settings } = proxySettings(config);
+    const { features } = proxyFeatures(settings.featureGates, settings.mode, this.version);
     const proxy = new Proxy(
-      { nodeName: 'n', family, settings: proxySettings(config).settings, features: featuresOfVersion(this.version) },
+      { nodeName: 'n', family, settings, features },
       { ...informers, ...this.#deps, nodeAddresses: () => this.addresses, rules, run },
     );
     this.#proxy = proxy;
