@@ -11,7 +11,7 @@ import type { Transport, TransportRequest, TransportResponse } from './transport
  */
 export class Http1Transport implements Transport {
   readonly #server: URL;
-  readonly #agent: HttpAgent | HttpsAgent;
+  readonly #agent: HttpAgent;
   readonly #tls: ConnectionOptions | undefined;
   /** `agent` replaces the direct connections, for example with tunnels through a proxy. */
   constructor(server: URL, tls: ConnectionOptions | undefined, agent?: HttpAgent) {
