@@ -12,9 +12,9 @@ export HOME := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
 SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) \
   ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs)
 COXSWAIN := node dist/coxswain/start.cjs
-RUN_TESTS := npx tsx test/support/runner/main.ts
+RUN_TESTS := node --import tsx test/support/runner/main.ts
 # After a build, tests start its commands instead of bundling the sources again.
-TEST_BUILD = COXSWAIN_TEST_BUILD=1 $(RUN_TESTS) $(call switch_flag,STRICT,strict)
+TEST_BUILD = COXSWAIN_TEST_BUILD=1 $(RUN_TESTS) --install $(call switch_flag,STRICT,strict)
 COSTS := node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
   --import tsx test/bench/costs/run.ts
 
@@ -39,7 +39,7 @@ OWN_CLUSTER := --state-dir=.coxswain $(call value_flag,NODE_DRIVER,driver)
 
 # "make help" shows these targets, in this order.
 CLUSTER_TARGETS := demo up status shell load dashboard stop down
-CONTRIBUTOR_TARGETS := deps build static unit test test-all package
+CONTRIBUTOR_TARGETS := deps build static unit test test-ci test-all package
 describe_targets = for target in $(1); do \
   awk -F':.*\#\# ' -v name=$$target '$$1 == name && NF > 1 {printf "  %-11s%s\n", $$1, $$2}' $(MAKEFILE_LIST); done
 
@@ -159,11 +159,17 @@ size: node_modules ## Print the lines of code of each component
 unit: node_modules ## Run the unit tests
 	@npm test
 
-test: build ## Run the tests of CI that this host can run, or only STAGE or FILE (STRICT=1 fails for the others)
-	@$(TEST_BUILD) --install $(or $(strip $(STAGE) $(FILE)),test)
+# Otherwise npm would write to the home directory.
+test: export npm_config_cache ?= $(abspath .cache/npm)
+test: ## Run the main tests without root or system packages, or only STAGE or FILE (STRICT=1 fails for what is left out)
+	@$(if $(STAGE)$(FILE),,echo 'Building and testing Coxswain. This takes about ten minutes on two cores.')
+	@$(MAKE) --no-print-directory --silent build
+	@$(TEST_BUILD) $(or $(strip $(STAGE) $(FILE)),test)
 
-test-all: build ## Run all stages, including the slow ones (needs root)
-test-rest: build ## Run only the stages that "make test" skips (needs root)
+test-ci: build ## Run the tests of CI (as root, installs system packages)
+test-all: build ## Run all stages with fixed inputs, except those that have passed on this tree (needs root)
+test-rest: build ## Run only the stages of test-all that "make test" lacks (needs root)
+test-random: build ## Run the stages with new random inputs (SEED; needs Go and micromamba)
 
 test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an upstream API server (REPLAY_DIRS, ONLY)
 	@npx tsx test/upstream/replay/run.ts
@@ -304,8 +310,11 @@ disconnect connect:
 verify static lint line-coverage:
 	@npm run --silent $@
 
+test-ci test-random:
+	@$(TEST_BUILD) $(@:test-%=%)
+
 test-all test-rest:
-	@$(TEST_BUILD) --install $(@:test-%=%)
+	@$(TEST_BUILD) --resume $(@:test-%=%)
 
 structure clients test-cluster test-dashboard:
 	@npx jest --selectProjects $(@:test-%=%)

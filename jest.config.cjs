@@ -21,6 +21,7 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
     testMatch: testMatch.map((pattern) => `<rootDir>/${pattern}`),
     testPathIgnorePatterns: ['/node_modules/', ...exclude],
     testEnvironment: '<rootDir>/test/support/runner/environment.cjs',
+    runtime: '<rootDir>/test/support/runner/runtime.cjs',
     globals: { testTimeoutMs: timeoutMs },
     transform: { '^.+\\.(ts|js|mjs)$': ['@swc/jest', swc] },
     transformIgnorePatterns: [`/node_modules/(?!(${esmPackages}|pvtsutils|pvutils|asn1js|tsyringe)/)`],
@@ -29,7 +30,6 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
     ...settings,
     setupFilesAfterEnv: [
       '<rootDir>/test/support/runner/set-timeout.cjs',
-      '<rootDir>/test/support/runner/seed-properties.cjs',
       '<rootDir>/test/support/runner/fail-on-rejected-events.ts',
       '<rootDir>/test/support/runner/fail-on-invalid-writes.ts',
       ...(settings.setupFilesAfterEnv ?? []),

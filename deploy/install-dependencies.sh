@@ -2,7 +2,7 @@
 # Usage: install-dependencies.sh [--test]
 #
 # Installs the npm packages, and the Debian or Ubuntu packages that the tests need. Clusters need none of the latter,
-# because nodes have their own root filesystem. With --test, installs only the system packages of "make test": no Java
+# because nodes have their own root filesystem. With --test, installs only the tools of "make test-ci": no Java
 # and no browsers. This is shell because it runs before any dependency is installed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -31,7 +31,7 @@ optional=(
 )
 tests=(
   etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap xz-utils=xz ruby=ruby
-  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest
+  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest zstd=zstd
 )
 # Only "make test-all" and the benchmarks need these.
 [ "$scope" = --test ] || tests+=(
@@ -57,7 +57,7 @@ offered() {
     if has_package "$name"; then echo "$name"; return; fi
   done
 }
-# needs_root PACKAGES: fails, except under "make test", which leaves out the tests that need them.
+# needs_root PACKAGES: fails, except under "make test-ci", which leaves out the tests that need them.
 needs_root() {
   [ "$scope" = --test ] || fail "not installed: $1" 'run "sudo make deps"'
   echo "Some tests need packages that \"sudo make deps\" installs: $1"
@@ -116,8 +116,9 @@ if [ "$(uname -s)" = Linux ]; then install_packages "${needed[@]}" "${optional[@
 if [ "$scope" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   deploy/fetch-clients.sh
-  # If this fails, the tests that compare with etcd 3.5 report it.
-  node test/support/fetch-etcd.mjs > /dev/null || true
+  # If one of these fails, the tests that need it are listed as left out.
+  node --import tsx test/support/fetch-etcd.ts || true
+  [ -n "${NODE24_BIN:-}" ] || test/support/fetch-node-24.sh || true
   # Ubuntu does not package kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
     [ "$(id -u)" = 0 ] || { needs_root kubectl; exit; }

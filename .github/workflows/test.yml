@@ -20,11 +20,12 @@ jobs:
   unit:
     name: npm test, Node.js ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 15
+    timeout-minutes: 25
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        # The job "test" has Node.js 24.
+        node: [20, 22, 26]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -127,14 +128,11 @@ jobs:
         env:
           IMAGE: ${{ steps.cluster.outputs.LOCAL_REGISTRY }}/pause:1
 
-  # The tests use Debian's builds of etcd, HAProxy and the browsers.
+  # The tests use Debian's builds of etcd and HAProxy.
   test:
-    name: make ${{ matrix.target }}
+    name: .ci/run
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.target == 'test' && 45 || 120 }}
-    strategy:
-      matrix:
-        target: ${{ fromJSON(contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '["test-all"]' || '["test"]') }}
+    timeout-minutes: 45
     container:
       image: node:24-bookworm
       options: --privileged --init --cgroupns=host
@@ -142,54 +140,15 @@ jobs:
       volumes: [/tmp, /var/tmp, '/lib/modules:/lib/modules:ro']
     steps:
       - uses: actions/checkout@v5
-      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: git config --system --add safe.directory '*'
       # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
       - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
-      - run: make ${{ matrix.target }} STRICT=1
+      # Ubuntu's kernel restricts the user namespaces of ordinary users, also in a container.
+      - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
+      - run: .ci/run
       - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: results
           path: .cache/results
-          include-hidden-files: true
-
-  pins:
-    name: Debian packages are current
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-          cache: npm
-      - run: npm ci
-      - run: npx tsx deploy/images/list-packages.ts --check
-
-  # An ordinary user installs the published manifests, with images from the projects' registries.
-  ecosystem:
-    name: make ecosystem
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 180
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-          cache: npm
-      - run: npm ci
-      - run: |
-          sudo apt-get update && sudo apt-get install -y uidmap
-          sudo modprobe -a br_netfilter vxlan ipip ip_set xt_set
-          sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
-          sudo apparmor_parser -r /etc/apparmor.d/coxswain
-          sudo loginctl enable-linger "$USER"
-      - run: make ecosystem
-      - uses: actions/upload-artifact@v6
-        if: failure()
-        with:
-          name: ecosystem
-          path: .cache/ecosystem/logs
           include-hidden-files: true

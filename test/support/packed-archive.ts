@@ -1,22 +1,36 @@
-import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { mkdtemp, rename } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { sha256 } from '../../pkg/base/digest.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import { withClusterLock } from '../../pkg/cluster/state/cluster-lock.ts';
+import { treeHash } from './runner/tree-hash.ts';
 
-const packScript = path.resolve(__dirname, '../../deploy/package/pack-archive.mjs');
+const repository = path.resolve(__dirname, '../..');
+const cache = path.join(repository, '.cache/packed');
 
-/**
- * Returns the path of this checkout's npm archive. Packing compresses 90 MB, so the tests of one run share the archive
- * in their temporary home directory.
- */
+/** Identifies the sources and their build. Without Git, it identifies this test run. */
+function inputsHash(): string {
+  const buildTimes = ['coxswain.cjs', 'index.cjs', 'site'].map(
+    (name) => statSync(path.join(repository, 'dist', name), { throwIfNoEntry: false })?.mtimeMs,
+  );
+  return sha256([treeHash(repository) ?? process.env['COXSWAIN_TEST_HOME'], ...buildTimes].join()).toString('hex');
+}
+
+/** Returns the path of this checkout's npm archive. Packing compresses 90 MB, so the tests share the last archive. */
 export async function packedArchive(): Promise<string> {
-  const home = process.env['COXSWAIN_TEST_HOME'];
-  if (home === undefined) throw new Error('the archive is only packed in a test run');
-  const archive = path.join(home, 'coxswain.tgz');
-  if (existsSync(archive)) return archive;
-  const directory = await mkdtemp(path.join(home, 'packing-'));
-  const { stdout } = await promisify(execFile)(process.execPath, [packScript, directory]);
-  await rename(stdout.trim(), archive);
+  const directory = path.join(cache, 'archive');
+  const archive = path.join(directory, `${inputsHash()}.tgz`);
+  const pack = async (): Promise<void> => {
+    if (existsSync(archive)) return;
+    await rm(directory, { recursive: true, force: true });
+    const packed = await mustRun(process.execPath, [
+      path.join(repository, 'deploy/package/pack-archive.mjs'),
+      directory,
+    ]);
+    await rename(packed.trim(), archive);
+  };
+  await mkdir(cache, { recursive: true });
+  await withClusterLock(cache, () => undefined, pack);
   return archive;
 }

@@ -1,10 +1,7 @@
-import { mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import { isRoot } from '../../pkg/cluster/host/user-namespace.ts';
-import { cacheOf, unpackedBuildNames } from '../../pkg/cluster/state/layout.ts';
 import { OrdinaryUser } from '../e2e/smoke/ordinary-user.ts';
-import { cli, repository } from './temporary-cluster.ts';
+import { cli } from './temporary-cluster.ts';
 
 /** An offline cluster of a user without root, which is used only through the command line. */
 export class UserCluster {
@@ -18,7 +15,7 @@ export class UserCluster {
   }
 
   async create(...flags: readonly string[]): Promise<void> {
-    await this.#copyImages();
+    await this.#user.takeBuild();
     await this.coxswain(['create', 'dev', '--driver=namespaces', ...flags]);
   }
 
@@ -41,17 +38,5 @@ export class UserCluster {
   async remove(): Promise<void> {
     await this.coxswain(['delete', '--all', '--force']);
     this.#user.remove();
-  }
-
-  /** Gives the user the images of this checkout, which would take minutes to build again. */
-  async #copyImages(): Promise<void> {
-    const built = cacheOf(path.join(repository, '.coxswain'));
-    const cache = path.join(this.home, 'cache');
-    const images = path.join(cache, 'coxswain/images');
-    mkdirSync(images, { recursive: true, mode: 0o700 });
-    const names = readdirSync(built).filter((name) => !unpackedBuildNames.test(name));
-    await mustRun('cp', ['-a', '--reflink=auto', ...names.map((name) => path.join(built, name)), images]);
-    const owner = (await this.#user.run(['sh', '-c', 'echo "$(id -u):$(id -g)"'])).trim();
-    await mustRun('chown', ['-hR', owner, cache]);
   }
 }

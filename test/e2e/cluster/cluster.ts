@@ -12,7 +12,7 @@ import { variable } from '../../support/runner/former-names.cjs';
 import { until } from '../../../pkg/base/testing/until.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
-/** The soak test, the startup benchmark and the sample of `make test` set TEST_CLUSTER_DIR to use another cluster. */
+/** The soak test, the startup benchmark and the stage cluster-sample set TEST_CLUSTER_DIR to use another cluster. */
 export const stateDirectory = variable('TEST_CLUSTER_DIR') ?? path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 

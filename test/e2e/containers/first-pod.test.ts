@@ -7,9 +7,17 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { cli } from '../../support/temporary-cluster.ts';
+import { rememberEngine } from './remember-engine.ts';
 import { until } from './until.ts';
 
 jest.setTimeout(900_000);
+
+// The engine can be the user's own.
+let restoreEngine: (() => Promise<void>) | undefined;
+beforeAll(async () => {
+  restoreEngine = await rememberEngine();
+});
+afterAll(() => restoreEngine?.());
 
 let directory: string;
 beforeEach(() => {

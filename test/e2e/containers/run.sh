@@ -9,7 +9,10 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 [[ ${ENGINE:-} =~ ^(newest)?$ ]] || { echo "containers: unknown ENGINE $ENGINE; use newest, or omit it" >&2; exit 2; }
+skip() { echo "$1" >&2; exit 77; }
+is_smoke=false
 if [ "${1:-}" = --smoke ]; then
+  is_smoke=true
   set -- "${@:2}" --runTestsByPath test/e2e/containers/first-pod.test.ts
 else
   # Without these downloads, only the tests that need them fail.
@@ -22,14 +25,14 @@ else
   # local-image.ts reads a package of this build.
   node dist/coxswain/start.cjs cluster images > /dev/null
 fi
-jest=(npx jest --selectProjects containers --runInBand "$@")
+jest=(node node_modules/jest/bin/jest.js --selectProjects containers --runInBand "$@")
 # The images of Ryuk and of Java's checks cannot be pulled, so the tests stop their own containers.
 export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CHECKS_DISABLE=true CLIENTS_SERVER=container
 socket=${DOCKER_HOST:-unix:///var/run/docker.sock}
 if [ -z "${ENGINE:-}" ] && curl -fsS -m 5 --unix-socket "${socket#unix://}" http://docker/_ping > /dev/null 2>&1; then
   exec "${jest[@]}"
 fi
-[ "$(id -u)" = 0 ] || { echo 'containers: skipped: no Docker Engine is running, and starting one needs root' >&2; exit 77; }
+[ "$(id -u)" = 0 ] || skip 'no Docker Engine is running, and starting one needs root'
 # The sandbox has no network, so the images are built first.
 node dist/coxswain/start.cjs cluster images > /dev/null
 engine_flags=()
@@ -41,9 +44,16 @@ else
   # Before version 23, --privileged fails on a host that lacks a capability. The nodes' version is later than Debian 12's.
   programs=$PWD/.cache/containers/docker
   node --import tsx test/support/docker/fetch-node-docker.ts "$programs"
+  # "make test" uses only pinned programs, and installs nothing.
+  if $is_smoke; then
+    for program in usr/sbin/dockerd helpers/{containerd,runc}; do
+      "$programs/$program" --version > /dev/null || skip "no Docker Engine is running, and this host cannot run Debian's ${program##*/}"
+    done
+    export PATH=$programs/helpers:$PATH
+  fi
 fi
 if "$programs/usr/sbin/dockerd" --version &> /dev/null; then export PATH=$programs/usr/sbin:$programs/usr/bin:$PATH; fi
 work=$(mktemp -d /tmp/coxswain-engine.XXXXXX)
 trap 'test/support/docker/engine.sh stop "$work"; rm -rf "$work"' EXIT
-test/support/docker/engine.sh start "$work" "${engine_flags[@]}" > /dev/null || { echo 'containers: skipped: the Docker Engine failed to start' >&2; exit 77; }
+test/support/docker/engine.sh start "$work" "${engine_flags[@]}" > /dev/null || skip 'the Docker Engine failed to start'
 test/support/docker/engine.sh in "$work" bash -c 'cd "$0" && exec "$@"' "$PWD" "${jest[@]}"

@@ -1,28 +1,13 @@
 // The README's "make demo", and the Make targets that manage its cluster. The tests build on each other.
-import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
-import { rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { cli, repository } from '../../support/temporary-cluster.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { writeImageLayout } from '../cluster/load-image.ts';
+import { coxswain, useDemoClone } from './demo-clone.ts';
 
-/** Stands in for the checkout, whose own cluster belongs to the user. */
-const clone = path.join(repository, '.cache/demo');
-const original = path.join(clone, '.coxswain');
-const copy = path.join(clone, 'copy');
-
-async function make(...args: readonly string[]): Promise<string> {
-  // MAKEFLAGS has the variables of the "make test" that runs this file.
-  const result = await runCommand('make', ['-C', clone, '--no-print-directory', ...args], { env: { MAKEFLAGS: '' } });
-  return checkResult(['make', ...args], result);
-}
-
-function coxswain(...args: readonly string[]): Promise<string> {
-  return mustRun(process.execPath, [cli, ...args]);
-}
+const { original, copy, make } = useDemoClone('demo');
 
 function kubectl(stateDirectory: string, line: string): Promise<string> {
   return coxswain('kubectl', `--kubeconfig=${stateDirectory}/kubeconfig`, ...line.split(' '));
@@ -32,24 +17,6 @@ async function waitForOutput(stateDirectory: string, line: string, text: string)
   const run = (): Promise<string> => kubectl(stateDirectory, line);
   await eventually(`"kubectl ${line}" prints "${text}"`, run, (output) => output.includes(text), 180_000);
 }
-
-async function removeClone(): Promise<void> {
-  for (const stateDirectory of [copy, original].filter(existsSync)) {
-    await coxswain('cluster', 'down', '--purge', `--state-dir=${stateDirectory}`);
-  }
-  rmSync(clone, { recursive: true, force: true });
-}
-
-beforeAll(async () => {
-  // An interrupted run may have left its clusters.
-  await removeClone();
-  mkdirSync(clone, { recursive: true });
-  for (const name of ['Makefile', 'package.json', 'package-lock.json', 'deploy', 'dist']) {
-    symlinkSync(path.join(repository, name), path.join(clone, name));
-  }
-});
-
-afterAll(removeClone);
 
 test('"make demo" serves nginx from real containers on three nodes', async () => {
   const output = await make('demo', `PORT=${await freePort()}`);
@@ -88,11 +55,4 @@ test('"make down" deletes the cluster', async () => {
   await make('down');
   await expect(fetch(server)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
   expect(existsSync(path.join(original, 'lab/nodes'))).toBe(false);
-});
-
-testWith(rootUser)('the demo also runs with Docker as the container runtime', async () => {
-  const output = await make('demo', 'RUNTIME=docker', 'WORKERS=1', `PORT=${await freePort()}`);
-  expect(output.match(/ Ready .* docker:\/\//g)).toHaveLength(2);
-  expect(output).toMatch(/^Response from .*: Welcome to nginx!$/m);
-  expect(await coxswain('shell', `--state-dir=${original}`, 'w1-k8s', '--', 'docker', 'ps')).toContain('nginx');
 });

@@ -1,9 +1,10 @@
-// The README's path for a new user: no root, the packed archive, and an empty cache. The tests build on each other.
+// The README's path for a new user, without root and from the packed archive. The tests build on each other.
 import { readdirSync } from 'node:fs';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { followBuildLoop } from '../../support/build-loop.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { testNodeLayout } from '../cluster/node-layout.ts';
+import { expectSuiteToPass } from './documented-suite.ts';
 import { OrdinaryUser } from './ordinary-user.ts';
 import { SampleApp } from './sample-app.ts';
 
@@ -13,13 +14,13 @@ let command = '';
 
 const coxswain = (...args: readonly string[]): Promise<string> => user.run([command, ...args]);
 const kubectl = (args: readonly string[], input?: string) => user.run([command, 'kubectl', ...args], input);
-const type = (script: string) => user.run(['sh', '-ec', `PATH=${user.home}/.local/bin:$PATH; cd; ${script}`]);
+const type = (script: string) => user.type(script);
 const app = new SampleApp(kubectl);
 
 beforeAll(async () => {
   command = await user.install();
+  await user.takeBuild();
   await coxswain('create', 'first', '--offline');
-  await user.shareBuild();
   await app.deploy();
 }, startTimeoutMs);
 
@@ -125,33 +126,11 @@ test('delete leaves no cluster and no context', async () => {
   expect(await kubectl(['config', 'get-contexts', '-o', 'name'])).toBe('');
 });
 
-interface Suite {
-  readonly document: string;
-  readonly tests: number;
-  /** A marker in the code block of each file. */
-  readonly files: Readonly<Record<string, string>>;
-}
-
-test.each<Suite>([
-  { document: 'README.md', tests: 2, files: { 'web.test.cjs': 'startCluster' } },
-  {
-    document: 'docs/testing.md',
-    tests: 3,
-    files: { Dockerfile: 'FROM busybox', 'app.yaml': 'kind: Deployment', 'app.test.js': 'temporary: true' },
-  },
-])(
-  'the suite of $document passes, and leaves nothing behind',
-  async ({ document, tests, files }) => {
-    await type('rm -rf suite; mkdir suite; echo {} > suite/package.json; ln -s ../.local/lib/node_modules suite');
-    for (const [name, marker] of Object.entries(files)) {
-      await user.run(['tee', `${user.home}/suite/${name}`], blockOf(document, marker));
-    }
-    const jest = `node '${user.checkout}/node_modules/jest/bin/jest.js' --cacheDirectory="$HOME/jest"`;
-    const output = await type(`cd suite; ${jest} --testTimeout=60000 --no-color 2>&1 || echo "exit code $?"`);
-    expect(output).toMatch(new RegExp(`^Tests: +${tests} passed, ${tests} total$`, 'm'));
-    expect(output).not.toContain('exit code');
-    expect(readdirSync(`${user.home}/suite`)).toEqual([...Object.keys(files), 'node_modules', 'package.json'].sort());
-    expect(readdirSync(`${user.home}/state/coxswain/clusters`)).toEqual([]);
+test(
+  'the suite of docs/testing.md passes, and leaves nothing behind',
+  async () => {
+    const files = { Dockerfile: 'FROM busybox', 'app.yaml': 'kind: Deployment', 'app.test.js': 'temporary: true' };
+    await expectSuiteToPass(user, { document: 'docs/testing.md', tests: 3, files });
   },
   startTimeoutMs,
 );

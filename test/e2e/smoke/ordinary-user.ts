@@ -1,24 +1,36 @@
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { buildEntries } from '../../../pkg/cluster/host/rootfs.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { packedArchive } from '../../support/packed-archive.ts';
-import { repository } from '../cluster/cluster.ts';
+import { repository } from '../../support/temporary-cluster.ts';
 
 const simulate = path.join(repository, 'test/platforms/hosts/simulate.sh');
+const checkoutCache = path.join(repository, '.coxswain/cache');
 
 /** The variables with which this host reaches package mirrors. */
 const networkVariables = Object.entries(process.env)
-  .filter(([name]) => /^((https?|no)_proxy|DEBIAN_(MIRROR|ARCHIVE)|SSL_CERT_FILE)$/i.test(name))
+  .filter(([name]) =>
+    /^((https?|no)_proxy|DEBIAN_(MIRROR|SECURITY_MIRROR|ARCHIVE|SNAPSHOT)|SSL_CERT_FILE)$/i.test(name),
+  )
   .map(([name, value]) => `${name}=${value}`);
+
+async function copyBuild(source: string, target: string): Promise<void> {
+  const entries = (await buildEntries(source, 'portable')).map((name) => path.join(source, name));
+  await mustRun('cp', ['-a', '--no-preserve=ownership', '--reflink=auto', ...entries, target]);
+}
 
 /** A user without root, and with an empty home directory. Under root, it is a simulated user with subordinate IDs. */
 export class OrdinaryUser {
   // /tmp can be too small, or unable to hold an overlay.
   readonly home = mkdtempSync('/var/tmp/coxswain-smoke-');
   /** Where this user can read the repository. */
-  readonly checkout = process.getuid?.() === 0 ? path.join(this.home, 'package') : repository;
+  readonly checkout: string;
+  readonly #isSimulated: boolean;
+  constructor({ isSimulated } = { isSimulated: process.getuid?.() === 0 }) {
+    this.#isSimulated = isSimulated;
+    this.checkout = isSimulated ? path.join(this.home, 'package') : repository;
+  }
 
   /** Returns the command's output. Rejects if it fails. */
   async run(command: readonly string[], input = ''): Promise<string> {
@@ -26,9 +38,15 @@ export class OrdinaryUser {
     const variables = [`HOME=${home}`, `XDG_STATE_HOME=${home}/state`, `XDG_CACHE_HOME=${home}/cache`];
     const words = ['env', ...variables, ...networkVariables, ...command];
     // The images are built from downloads, so the user has the host's network. The cluster is offline.
-    const [program = '', ...args] =
-      process.getuid?.() === 0 ? ['env', 'KEEP_NETWORK=1', simulate, home, 'user subordinate-ids', ...words] : words;
+    const [program = '', ...args] = this.#isSimulated
+      ? ['env', 'KEEP_NETWORK=1', simulate, home, 'user subordinate-ids', ...words]
+      : words;
     return checkResult(command, await runCommand(program, args, { input }));
+  }
+
+  /** Runs shell commands in the home directory, with the installed command on the PATH. */
+  type(script: string): Promise<string> {
+    return this.run(['sh', '-ec', `PATH=${this.home}/.local/bin:$PATH; cd; ${script}`]);
   }
 
   /** Packs this checkout, and installs the archive with npm. Returns the path of the command. */
@@ -37,26 +55,33 @@ export class OrdinaryUser {
     chmodSync(home, 0o755);
     const archive = path.join(home, 'coxswain.tgz');
     cpSync(await packedArchive(), archive);
-    // npm may be in root's home directory.
-    const npm = path.join(realpathSync(findExecutable('npm') ?? 'npm'), '../..');
-    cpSync(npm, `${home}/npm`, { recursive: true, dereference: true });
+    if (this.#isSimulated) await mustRun(path.join(repository, 'test/support/copy-node.sh'), [`${home}/node`]);
+    const npm = this.#isSimulated ? `${home}/node/bin/npm` : 'npm';
     const flags = ['--global', `--prefix=${home}/.local`, '--offline', '--no-audit', '--no-fund'];
-    await this.run(['node', `${home}/npm/bin/npm-cli.js`, 'install', ...flags, archive]);
+    await this.run([npm, 'install', ...flags, archive]);
     return `${home}/.local/bin/coxswain`;
   }
 
   /** Copies the nodes that this user has built to the checkout, unless it has some, so that a run builds them once. */
   async shareBuild(): Promise<void> {
-    const target = path.join(repository, '.coxswain/cache');
-    if (existsSync(target)) return;
-    const source = path.join(this.home, 'cache/coxswain/images');
-    const entries = (await buildEntries(source, 'portable')).map((name) => path.join(source, name));
+    if (existsSync(checkoutCache)) return;
     // Other stages may read the target at any time.
     const partial = mkdtempSync(path.join(repository, '.cache/nodes-'));
     chmodSync(partial, 0o755);
-    await mustRun('cp', ['-a', '--no-preserve=ownership', '--reflink=auto', ...entries, partial]);
-    mkdirSync(path.dirname(target), { recursive: true });
-    renameSync(partial, target);
+    await copyBuild(path.join(this.home, 'cache/coxswain/images'), partial);
+    mkdirSync(path.dirname(checkoutCache), { recursive: true });
+    renameSync(partial, checkoutCache);
+  }
+
+  /** Gives the user the nodes of this checkout, if it has some. They would take minutes to build again. */
+  async takeBuild(): Promise<void> {
+    if (!existsSync(checkoutCache)) return;
+    const cache = path.join(this.home, 'cache');
+    const images = path.join(cache, 'coxswain/images');
+    mkdirSync(images, { recursive: true, mode: 0o700 });
+    await copyBuild(checkoutCache, images);
+    const owner = (await this.run(['sh', '-c', 'echo "$(id -u):$(id -g)"'])).trim();
+    await mustRun('chown', ['-hR', owner, cache]);
   }
 
   remove(): void {

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { SystemClock, type Clock } from '../../../pkg/base/clock.ts';
 import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
@@ -68,8 +69,11 @@ const podsOf = (name: string): Promise<string> =>
   kubectl('get', 'pods', `--selector=app=${name}`, '--output=jsonpath={.items[*].metadata.uid}');
 
 // A cluster in a container uses the kernel's clock.
-const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'container';
-(canRun ? test : test.skip)('a machine that slept for three days, and a clock that is set back', async () => {
+const testWithFakeTime = testWith(
+  hostFeature('libfaketime', existsSync(library)),
+  hostFeature('a server on this host', process.env['CLIENTS_SERVER'] !== 'container'),
+);
+testWithFakeTime('a machine that slept for three days, and a clock that is set back', async () => {
   Object.assign(process.env, wall.environment);
   try {
     server = await startServer();

@@ -41,7 +41,8 @@ export const tools35: RealTools = {
 
 function fetchTools(): boolean {
   if (existsSync(path.join(fetched, 'etcd'))) return true;
-  const { status, stderr, error } = spawnSync(process.execPath, [path.join(root, 'test/support/fetch-etcd.mjs')], {
+  const { status, stderr, error } = spawnSync(process.execPath, ['--import', 'tsx', 'test/support/fetch-etcd.ts'], {
+    cwd: root,
     encoding: 'utf8',
     timeout: fetchMaxMs,
   });

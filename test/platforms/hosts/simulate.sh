@@ -14,7 +14,13 @@ ip link set lo up
 # The checkout and Node.js may be in root's home directory.
 mkdir -p "$home"/{package,bin,state}; : > "$home/bin/node"
 mount --bind -o ro "$here/../../.." "$home/package"
-mount --bind -o ro "$(readlink -f "$(command -v node)")" "$home/bin/node"
+node=$(readlink -f "$(command -v node)")
+mount --bind -o ro "$node" "$home/bin/node"
+# Some builds, such as conda-forge's, load their libraries from ../lib.
+if compgen -G "${node%/*}/../lib/libnode.so*" > /dev/null; then
+  mkdir -p "$home/lib"
+  mount --bind -o ro "${node%/*}/../lib" "$home/lib"
+fi
 printf '#!/bin/sh\nexec node "%s/package/dist/coxswain/start.cjs" "$@"\n' "$home" > "$home/bin/coxswain"
 chmod 755 "$home/bin" "$home/bin/coxswain"
 replace() { printf '%s\n' "$2" > "$home/${1##*/}"; chmod 644 "$home/${1##*/}"; mount --bind "$home/${1##*/}" "$1"; }

@@ -1,8 +1,14 @@
-/** Usage: tsx fetch-node-docker.ts DIRECTORY. Unpacks the Docker Engine that nodes get, unless it is there. */
+/**
+ * Usage: tsx fetch-node-docker.ts DIRECTORY
+ *
+ * Unpacks the Docker Engine that nodes get, unless it is there. DIRECTORY/helpers gets the programs that the engine
+ * starts, so that the host needs none of them. Run "coxswain cluster images" first.
+ */
 import { existsSync } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { addPackages } from '../../../pkg/cluster/rootfs/build-rootfs.ts';
+import { runcPackages, unpackPinned } from '../pinned-tools.ts';
 
 async function fetchDocker(target: string): Promise<void> {
   if (existsSync(target)) return;
@@ -12,4 +18,21 @@ async function fetchDocker(target: string): Promise<void> {
   await rename(fresh, target);
 }
 
-void fetchDocker(path.resolve(process.argv[2] ?? ''));
+async function linkHelpers(target: string): Promise<void> {
+  await unpackPinned(runcPackages, path.join(target, 'runc'));
+  const nodePrograms = path.resolve('.coxswain/cache/rootfs/usr/bin');
+  const programs = {
+    containerd: path.join(nodePrograms, 'containerd'),
+    'containerd-shim-runc-v2': path.join(nodePrograms, 'containerd-shim-runc-v2'),
+    'docker-init': path.join(nodePrograms, 'tini-static'),
+    iptables: path.join(__dirname, 'iptables.sh'),
+    runc: path.join(target, 'runc/usr/sbin/runc'),
+  };
+  const helpers = path.join(target, 'helpers');
+  await rm(helpers, { recursive: true, force: true });
+  await mkdir(helpers);
+  for (const [name, program] of Object.entries(programs)) await symlink(program, path.join(helpers, name));
+}
+
+const directory = path.resolve(process.argv[2] ?? '');
+void fetchDocker(directory).then(() => linkHelpers(directory));

@@ -37,17 +37,6 @@ module.exports = class Environment extends TestEnvironment {
     if (config.globalConfig.coverageProvider !== 'v8') shareScriptsWith(this.context);
   }
 
-  /** With TEST_FILE_SECONDS, a file starts no further test once its tests have run for that long. */
-  handleTestEvent({ name, test }) {
-    if (name !== 'test_start' || process.env.TEST_FILE_SECONDS === undefined) return;
-    if (this.deadlineMs === undefined) {
-      this.deadlineMs = performance.now() + Number(process.env.TEST_FILE_SECONDS) * 1000;
-    } else if (performance.now() > this.deadlineMs) {
-      test.mode = 'skip';
-      test.name += ' [left out: over the time limit of the sample]';
-    }
-  }
-
   async teardown() {
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();

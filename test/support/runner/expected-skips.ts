@@ -1,5 +1,5 @@
 /**
- * The test files that may skip tests with STRICT=1, because they need something that `make test` cannot install:
+ * The test files that may skip tests with STRICT=1, because they need something that `make deps` cannot install:
  * systemd, both versions of cgroups, a kernel with IP sets, or Tilt and ko. Any other skip is then a failure.
  */
 const needsHostFeature: readonly string[] = [
@@ -10,9 +10,9 @@ const needsHostFeature: readonly string[] = [
   'test/e2e/builds/docker-env.e2e.test.ts',
 ];
 
-/** environment.cjs gives this reason. */
-const overTimeLimit = 'over the time limit of the sample';
+/** The stage "containers" repeats the tests of "clients" against a server in a container, except for these. */
+const needsLocalServer = 'needs a server on this host';
 
 export function isSkipExpected(file: string, reason: string): boolean {
-  return reason === overTimeLimit || needsHostFeature.includes(file);
+  return reason === needsLocalServer || needsHostFeature.includes(file);
 }

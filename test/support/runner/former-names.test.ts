@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import vm from 'node:vm';
 import { formerStages, variable } from './former-names.cjs';
-import { selectStages } from './stages.ts';
+import { selectStages } from './select-stages.ts';
 
 /** Returns the names of the projects that the Jest configuration has for these arguments. */
 function projectsFor(...args: readonly string[]): readonly string[] {
@@ -15,7 +15,7 @@ function projectsFor(...args: readonly string[]): readonly string[] {
 }
 
 test.each([...formerStages])('the stage name %s selects %s', (former, current) => {
-  expect(selectStages([former]).map(({ name }) => name)).toEqual([current]);
+  expect(selectStages([former]).at(-1)?.name).toBe(current);
 });
 
 test.each(['lab', 'cluster', 'page', 'dashboard', 'tidy', 'structure'])('Jest can select the project %s', (name) => {

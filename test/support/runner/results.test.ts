@@ -1,6 +1,4 @@
-import { existsSync } from 'node:fs';
 import { skippedCode, summary, totalOf, type FileResult, type StageResult } from './results.ts';
-import { selectStages, stages, withoutSkips } from './stages.ts';
 
 function file(name: string, status: string, ...tests: string[]): FileResult {
   return {
@@ -41,45 +39,17 @@ test('a skipped test fails a stage that forbids skips, and the summary names its
   ]);
 });
 
-test('in a strict run, only an expected skip passes', () => {
-  const [shellcheck, integration, clients] = selectStages(['shellcheck', 'integration', 'clients']).map(withoutSkips);
-  const skipping = (name: string): StageResult => result(0, file(name, 'passed', 'pending'));
-  const listed = 'pkg/proxy/ipvs/ipvs.integration.test.ts';
-  expect(existsSync(listed)).toBe(true);
-  const runs = [
-    { ...result(skippedCode), stage: shellcheck },
-    { ...skipping('a'), stage: integration },
-    { ...skipping(listed), stage: integration },
-    { ...skipping('a'), stage: clients },
-  ] as readonly StageResult[];
-  expect(runs.map((run) => totalOf([run]).failed)).toEqual([1, 1, 0, 0]);
+test.each([
+  ['a stage that is left out', result(skippedCode), 1],
+  ['a skipped test', result(0, file('a', 'passed', 'pending')), 1],
+  ['an expected skip', result(0, file('pkg/proxy/ipvs/ipvs.integration.test.ts', 'passed', 'pending')), 0],
+])('a strict run counts the failures of %s', (_, run, failed) => {
+  expect(totalOf([{ ...run, stage: { name: 'stage', forbidsSkips: true } }]).failed).toBe(failed);
 });
 
-test('"test" and "rest" run each stage, and share only the images', () => {
-  const [images, ...rest] = selectStages(['rest']);
-  expect(images?.name).toBe('images');
-  expect([...selectStages(['test']), ...rest]).toEqual(stages);
-  expect(selectStages(['all'])).toEqual(stages);
-});
-
-test('a background stage that is named on its own runs alone', () => {
-  expect(selectStages(['cluster', 'fuzz']).map(({ sharing }) => sharing)).toEqual(['core', 'none']);
-});
-
-test('files run in Jest, or through the script that prepares their stage', () => {
-  const selected = selectStages(['pkg/etcd/raft', 'test/e2e/cri/contract.test.ts']);
-  expect(selected.map(({ command }) => command.slice(-2))).toEqual([
-    ['node_modules/jest/bin/jest.js', 'pkg/etcd/raft'],
-    ['test/e2e/cri/run.sh', 'test/e2e/cri/contract.test.ts'],
-  ]);
-});
-
-test('rejects an unknown stage', () => {
-  expect(() => selectStages(['unti'])).toThrow('unknown stage "unti"');
-});
-
-test('"all" includes the only simulation of macOS', () => {
-  expect(selectStages(['all']).flatMap(({ command }) => command)).toContain('SIMULATE=macos');
+test('a Jest stage that exits with 0 and has no report fails', () => {
+  const text = summary([{ ...result(0), stage: { name: 'cri', isJest: true } }], 3);
+  expect(text).toMatch(/cri: no test ran\n\n0 passed, 1 failed, 0 skipped$/);
 });
 
 function skippedFile(name: string, reason: string): FileResult {
@@ -102,28 +72,4 @@ test('the summary lists what was left out and why, and ends with the totals', ()
     '',
     '2 passed, 0 failed, 3 skipped',
   ]);
-});
-
-test('only a strict run forbids skips, and it does so in every stage of "make test"', () => {
-  expect(stages.filter(({ forbidsSkips }) => forbidsSkips)).toEqual([]);
-  expect(selectStages(['test']).filter((stage) => !withoutSkips(stage).forbidsSkips)).toEqual([]);
-});
-
-test.each([
-  ['over the time limit of the sample', 0],
-  ['needs etcd', 1],
-])('in a strict run, a sample that skips a test with "%s" has %d failures', (reason, failed) => {
-  const stage = { name: 'slow-sample', forbidsSkips: true } as const;
-  expect(totalOf([{ ...result(0, skippedFile('a', reason)), stage }]).failed).toBe(failed);
-});
-
-test.each([
-  ['unit', true],
-  ['pkg/etcd/raft/quorum.test.ts', true],
-  ['pkg/cel', true],
-  ['pkg/pki', false],
-  ['pkg/pki/pki.integration.test.ts', false],
-  ['test/e2e/cluster/dns.test.ts', false],
-])('%s needs only npm packages: %s', (name, expected) => {
-  expect(selectStages([name]).map(({ needsOnlyNpm }) => needsOnlyNpm)).toEqual([expected]);
 });

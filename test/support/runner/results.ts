@@ -1,5 +1,5 @@
 import { isSkipExpected } from './expected-skips.ts';
-import type { Stage } from './stages.ts';
+import type { Stage } from './stage.ts';
 
 /** The exit code of a stage that cannot run on this host. */
 export const skippedCode = 77;
@@ -8,6 +8,8 @@ export const skippedCode = 77;
 export interface FileResult {
   readonly name: string;
   readonly status: string;
+  /** Describes the failures. */
+  readonly message?: string;
   readonly startTime: number;
   readonly endTime: number;
   readonly assertionResults: readonly { readonly status: string; readonly fullName: string }[];
@@ -20,11 +22,13 @@ export interface Counts {
 }
 
 export interface StageResult {
-  readonly stage: Pick<Stage, 'name' | 'forbidsSkips'>;
+  readonly stage: Pick<Stage, 'name' | 'isJest' | 'forbidsSkips'>;
   readonly exitCode: number;
   readonly seconds: number;
   /** Why the stage was not started. */
   readonly skipReason?: string;
+  /** The result is from an earlier run on the same tree. */
+  readonly isReused?: boolean;
   /** Empty if the stage does not use Jest, or if Jest did not start. */
   readonly files: readonly FileResult[];
 }
@@ -35,7 +39,7 @@ function sum(counts: readonly Counts[]): Counts {
 }
 
 /** Returns a reason for each skipped test. `testWith` and `describeWith` put it into the title. */
-function skipReasons({ assertionResults }: FileResult): readonly string[] {
+export function skipReasons({ assertionResults }: FileResult): readonly string[] {
   return assertionResults
     .filter(({ status }) => status !== 'passed' && status !== 'failed')
     .map(({ fullName }) => /\[left out: (.*?)\]/.exec(fullName)?.[1] ?? 'a condition in the test file is not met');
@@ -51,7 +55,9 @@ function countFile(file: FileResult, forbidsSkips = false): Counts {
 
 function countStage({ stage, exitCode, files }: StageResult): Counts {
   if (files.length === 0) {
-    const [passed, skipped] = [Number(exitCode === 0), Number(exitCode === skippedCode && stage.forbidsSkips !== true)];
+    // Without a report, Jest has run no test, whatever its wrapper script says.
+    const passed = Number(exitCode === 0 && stage.isJest !== true);
+    const skipped = Number(exitCode === skippedCode && stage.forbidsSkips !== true);
     return { passed, skipped, failed: 1 - passed - skipped };
   }
   const counts = sum(files.map((file) => countFile(file, stage.forbidsSkips)));
@@ -65,8 +71,11 @@ const countsText = ({ passed, failed, skipped }: Counts): string =>
   `${passed} passed, ${failed} failed, ${skipped} skipped`;
 const timeText = (seconds: number): string => `${seconds.toFixed(0).padStart(6)} s`;
 
-export const stageLine = (result: StageResult): string =>
-  `${timeText(result.seconds)}  ${result.stage.name.padEnd(16)}${countsText(countStage(result))}`;
+export function stageLine(result: StageResult): string {
+  const outcome = result.exitCode === skippedCode ? 'left out' : countsText(countStage(result));
+  const note = result.isReused === true ? ' (from an earlier run)' : '';
+  return `${timeText(result.seconds)}  ${result.stage.name.padEnd(16)}${outcome}${note}`;
+}
 
 /** Lists the stages and files that did not run completely, grouped by the reason. */
 function leftOutLines(results: readonly StageResult[]): readonly string[] {
@@ -86,33 +95,38 @@ function leftOutLines(results: readonly StageResult[]): readonly string[] {
   return [...byReason].flatMap(([reason, items]) => [`  ${reason}`, ...items.map((item) => `    ${item}`)]);
 }
 
-/** Returns the slowest files, the time of each stage, what was left out, the failures and the totals. */
-export function summary(results: readonly StageResult[], totalSeconds: number): string {
-  const slowest = results
+function failureLines({ stage, files, exitCode }: StageResult): readonly string[] {
+  const reasons = files
+    .filter((file) => countFile(file, stage.forbidsSkips).failed > 0)
+    .map(({ name, status }) =>
+      status === 'failed' ? name : `${name} skips tests that test/support/runner/expected-skips.ts does not list`,
+    );
+  const endings: Readonly<Record<number, string>> = {
+    0: 'no test ran',
+    [skippedCode]: 'left out, which STRICT=1 forbids',
+  };
+  if (reasons.length === 0) reasons.push(endings[exitCode] ?? `exit code ${exitCode}`);
+  return reasons.map((reason) => `  ${stage.name}: ${reason}`);
+}
+
+/** Returns one line for each test file, with the slowest one first. */
+export function fileTimes(results: readonly StageResult[]): string {
+  return results
     .flatMap(({ files }) => files)
     .map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1000 }))
     .sort((a, b) => b.seconds - a.seconds)
-    .slice(0, 20);
-  const failures = results
-    .filter((result) => countStage(result).failed > 0)
-    .flatMap(({ stage, files, exitCode }) => {
-      const failed = files.filter((file) => countFile(file, stage.forbidsSkips).failed > 0);
-      const reasons = failed.map(({ name, status }) =>
-        status === 'failed' ? name : `${name} skips tests that test/support/runner/expected-skips.ts does not list`,
-      );
-      const ending = exitCode === skippedCode ? 'left out, which STRICT=1 forbids' : `exit code ${exitCode}`;
-      return (reasons.length > 0 ? reasons : [ending]).map((text) => `  ${stage.name}: ${text}`);
-    });
+    .map(({ name, seconds }) => `${timeText(seconds)}  ${name}\n`)
+    .join('');
+}
+
+/** Returns the total time, what was left out, the failures, and a last line with the totals. */
+export function summary(results: readonly StageResult[], totalSeconds: number): string {
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length > 0 ? ['', title, ...lines] : [];
   return [
-    ...section(
-      'Slowest files',
-      slowest.map((file) => `${timeText(file.seconds)}  ${file.name}`),
-    ),
-    ...section('Stages', [...results.map(stageLine), `${timeText(totalSeconds)}  total`]),
+    `${timeText(totalSeconds)}  total`,
     ...section('Left out', leftOutLines(results)),
-    ...section('Failed', failures),
+    ...section('Failed', results.filter((result) => countStage(result).failed > 0).flatMap(failureLines)),
     '',
     countsText(totalOf(results)),
   ].join('\n');

@@ -1,12 +1,12 @@
 import { setImmediate as settle } from 'node:timers/promises';
 import { schedule } from './schedule.ts';
-import type { Sharing } from './stages.ts';
+import type { Sharing } from './stage.ts';
 
 /** Schedules the stages on two cores. `finish` ends a stage, and returns the names of those that then run. */
-async function start(stages: Record<string, Sharing | undefined>) {
+async function start(stages: Record<string, Sharing | undefined>, preparedBy: readonly string[] = []) {
   const running = new Map<string, () => void>();
   const results = schedule(
-    Object.entries(stages).map(([name, sharing]) => ({ name, ...(sharing && { sharing }) })),
+    Object.entries(stages).map(([name, sharing]) => ({ name, preparedBy, ...(sharing && { sharing }) })),
     2,
     ({ name }) => new Promise<string>((resolve) => running.set(name, () => resolve(name))),
   );
@@ -45,4 +45,10 @@ test('background stages run one at a time beside later stages, until one needs t
   expect(await finish('e2e')).toEqual(['last']);
   await finish('last');
   expect(await results).toEqual(Object.keys(stages));
+});
+
+test('a stage waits for the background stage that prepares it', async () => {
+  const { first, finish } = await start({ images: 'background', cri: undefined }, ['images']);
+  expect(first).toEqual(['images']);
+  expect(await finish('images')).toEqual(['cri']);
 });

@@ -1,69 +1,118 @@
-/** Finds out whether this host can run a stage. Each function returns the reason why it cannot, or undefined. */
+/** What stages can need from the host, and how to find out whether it is there. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import {
-  installed,
-  linux,
-  probedFeature,
-  rootNamespaces,
-  rootUser,
-  unmetNeeds,
-} from '../../../pkg/base/testing/host-features.ts';
+import { linux, rootNamespaces, rootUser, unmetNeeds } from '../../../pkg/base/testing/host-features.ts';
 import type { HostCheck } from '../../../pkg/cluster/host/host-check.ts';
 import { variable } from './former-names.cjs';
 
-export type Obstacle = () => string | undefined;
+/** Returns why the need is not met, or undefined if it is. */
+type Probe = () => string | undefined;
+
+const defaultNode24 = '.cache/clients/node-24/bin/node';
+export const node24Program = variable('NODE24_BIN') ?? path.resolve(defaultNode24);
 
 const builtCommand = [process.execPath, 'dist/coxswain/start.cjs'];
 
+function succeeds(program: string, ...args: readonly string[]): boolean {
+  return spawnSync(program, args, { env: process.env, stdio: 'ignore' }).status === 0;
+}
+
+function working(description: string, program: string, ...args: readonly string[]): Probe {
+  return () => (succeeds(program, ...args) ? undefined : `needs ${description}`);
+}
+
+/** One of the programs is on the PATH, or at its path. If the variable is set, it names the only candidate. */
+function anyProgram(description: string, programs: readonly string[], variableName?: string): Probe {
+  const isInstalled = (program: string): boolean => succeeds('/bin/sh', '-c', 'command -v "$0"', program);
+  return () => {
+    const named = variableName === undefined ? undefined : variable(variableName);
+    return (named === undefined ? programs : [named]).some(isInstalled) ? undefined : `needs ${description}`;
+  };
+}
+
+const onPath = (program: string): Probe => anyProgram(program, [program]);
+
 /** Asks `coxswain doctor`. If that crashes, the stage runs, so that a bug cannot pass for a limit of the host. */
-function driverObstacle(driver: string, stateHome: string, command = builtCommand): string | undefined {
+function probeDriver(driver: string, stateHome: string, command = builtCommand): string | undefined {
   const args = [`XDG_STATE_HOME=${stateHome}`, ...command, 'doctor', `--driver=${driver}`, '--output=json'];
-  const { stdout } = spawnSync('env', args, { encoding: 'utf8' });
+  const { stdout } = spawnSync('/usr/bin/env', args, { encoding: 'utf8' });
   if (!stdout.startsWith('{')) return undefined;
   const { drivers } = JSON.parse(stdout) as { readonly drivers: readonly { readonly checks: readonly HostCheck[] }[] };
   const failed = drivers.flatMap(({ checks }) => checks).find(({ status }) => status === 'failed');
   return failed && `needs the ${driver} driver: ${failed.detail}`;
 }
 
-export function needsPrograms(...programs: readonly string[]): Obstacle {
-  return () => unmetNeeds(programs.map(installed));
-}
-
-export const needsMinitest: Obstacle = () => unmetNeeds([probedFeature('Ruby with minitest', 'ruby -rminitest -e 0')]);
-
-/** Without any kubectl, the replay leaves out its transcripts. With another version, they would differ. */
-export const needsRecordedKubectl: Obstacle = () =>
-  variable('REPLAY_KUBECTL') === undefined && installed('kubectl').isPresent()
-    ? unmetNeeds([installed('.cache/clients/kubectl')])
-    : undefined;
-
-/** The current user creates a cluster in the checkout. */
-export const needsNodes: Obstacle = () => driverObstacle('namespaces', path.resolve('.cache'));
-
-export const needsRootNodes: Obstacle = () =>
-  unmetNeeds([rootNamespaces, ...['kubectl', 'ps', 'ip', 'ss', 'curl', 'openssl'].map(installed)]) ?? needsNodes();
-
-/** An ordinary user creates a cluster in /var/tmp. Root simulates such a user. */
-export const needsRootlessNodes: Obstacle = () => {
-  if (!rootUser.isPresent()) return driverObstacle('namespaces', '/var/tmp');
-  const reason = unmetNeeds([rootNamespaces, installed('ip'), installed('setpriv')]);
+/** Root simulates an ordinary user. */
+function probeRootlessNodes(): string | undefined {
+  if (!rootUser.isPresent()) return firstUnmetNeed(['temporary nodes']);
+  const reason = firstUnmetNeed(['root', 'ip', 'setpriv']);
   if (reason !== undefined) return reason;
   const home = mkdtempSync('/var/tmp/coxswain-probe-');
   try {
     chmodSync(home, 0o755);
     const asUser = ['test/platforms/hosts/simulate.sh', home, 'user subordinate-ids', 'coxswain'];
-    return driverObstacle('namespaces', home, asUser);
+    return probeDriver('namespaces', home, asUser);
   } finally {
     rmSync(home, { recursive: true, force: true });
   }
-};
+}
 
 /** A Docker Engine is running, or test/support/docker/engine.sh can start one. */
-export const needsDocker: Obstacle = () => {
-  if (driverObstacle('docker', path.resolve('.cache')) === undefined) return unmetNeeds([linux, installed('curl')]);
-  const programs = ['containerd', 'runc', 'iptables', 'tini-static', 'curl'].map(installed);
-  const reason = unmetNeeds([rootNamespaces, ...programs]) ?? needsNodes();
+function probeDocker(): string | undefined {
+  if (probeDriver('docker', path.resolve('.cache')) === undefined) return undefined;
+  const reason = firstUnmetNeed(['root', 'nsenter', 'nodes']);
   return reason && `no Docker Engine is running, and starting one ${reason}`;
-};
+}
+
+const probes = {
+  linux: () => unmetNeeds([linux]),
+  root: working(rootNamespaces.name, 'unshare', '--mount', '--net', '--pid', '--fork', '--mount-proc', 'true'),
+  /** The current user can create a cluster in the checkout. */
+  nodes: () => probeDriver('namespaces', path.resolve('.cache')),
+  'temporary nodes': () => probeDriver('namespaces', '/var/tmp'),
+  'rootless nodes': probeRootlessNodes,
+  docker: probeDocker,
+
+  git: working('git, and a clone', 'git', 'ls-files', '--error-unmatch', 'package.json'),
+  history: working('the commit of release 2.0.0 (git fetch --unshallow)', 'git', 'cat-file', '-e', 'b1412221^{tree}'),
+  go: working('Go', 'go', 'version'),
+  minitest: working('Ruby with minitest', 'ruby', '-rminitest', '-e', '0'),
+  'node 24': anyProgram('Node.js 24 (make deps, or NODE24_BIN)', [defaultNode24], 'NODE24_BIN'),
+  'etcd 3.5': working('etcd 3.5 (make deps)', '.cache/etcd-tools/usr/bin/etcd', '--version'),
+  /** Another version would print other transcripts. */
+  'recorded kubectl': anyProgram('kubectl 1.36 (make deps)', ['.cache/clients/kubectl'], 'REPLAY_KUBECTL'),
+  'upstream binaries': anyProgram("micromamba, for upstream's components", ['.cache/clients/kube-proxy', 'micromamba']),
+  'upstream server': anyProgram(
+    'micromamba, or KUBE_APISERVER_BIN',
+    ['.cache/clients/kube-apiserver', 'micromamba'],
+    'KUBE_APISERVER_BIN',
+  ),
+  chromium: anyProgram('Chromium', ['chromium-headless-shell', 'chromium', 'google-chrome'], 'CHROMIUM'),
+  firefox: anyProgram('Firefox', ['firefox-esr', 'firefox'], 'FIREFOX'),
+
+  containerd: onPath('containerd'),
+  curl: onPath('curl'),
+  debootstrap: onPath('debootstrap'),
+  etcd: onPath('etcd'),
+  ip: onPath('ip'),
+  kubectl: onPath('kubectl'),
+  make: onPath('make'),
+  nsenter: onPath('nsenter'),
+  openssl: onPath('openssl'),
+  ps: onPath('ps'),
+  setpriv: onPath('setpriv'),
+  shellcheck: onPath('shellcheck'),
+  ss: onPath('ss'),
+} satisfies Record<string, Probe>;
+
+export type Need = keyof typeof probes;
+
+/** Returns a reason such as "needs Go", or undefined if the host meets all needs. */
+export function firstUnmetNeed(needs: readonly Need[]): string | undefined {
+  for (const need of needs) {
+    const reason = probes[need]();
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}

@@ -1,241 +1,187 @@
-import { readdirSync, statSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
-import { hasInterruptBudget } from '../../../cmd/coxswain/jit-flags.ts';
-import { formerStages } from './former-names.cjs';
-import {
-  needsDocker,
-  needsMinitest,
-  needsNodes,
-  needsPrograms,
-  needsRecordedKubectl,
-  needsRootlessNodes,
-  needsRootNodes,
-  type Obstacle,
-} from './stage-needs.ts';
+/** The stages of each Make target, in the order in which they start. */
+import path from 'node:path';
+import { basicIntegrationFiles, clusterSample, longUnitFiles, node24Files, slowSample } from './file-lists.ts';
+import { node24Program, type Need } from './stage-needs.ts';
+import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers } from './stage.ts';
+import type { Command, Stage } from './stage.ts';
 
-/** `static` is part of `verify` and `test`. `make test-all` runs `test` and `rest`. */
-export type Tier = 'static' | 'test' | 'rest';
+const tsc = (project: string): Command => node('node_modules/@typescript/native/bin/tsc', '-p', project);
+/** Returns a pattern for the paths that match none of these. */
+const except = (patterns: readonly string[]): string => `^(?!.*(${patterns.join('|')}))`;
 
-/**
- * What a stage may run beside. By default, that is only a background stage.
- * - `core`: it keeps one core busy and does not depend on timing, so it also runs beside its neighbors of this kind.
- * - `background`: it mostly waits for a cluster. The following stages start without waiting for it.
- * - `none`: it starts when all earlier stages have finished.
- */
-export type Sharing = 'core' | 'background' | 'none';
-
-export interface Stage {
-  readonly name: string;
-  readonly tier: Tier;
-  readonly command: readonly [program: string, ...args: string[]];
-  /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
-  readonly isJest?: true;
-  readonly sharing?: Sharing;
-  /** Changes to the environment. `undefined` removes a variable. */
-  readonly env?: NodeJS.ProcessEnv;
-  /** A skipped test counts as failed, unless `expected-skips.ts` lists its file. */
-  readonly forbidsSkips?: true;
-  /** Returns why this host cannot run the stage, or undefined if it can. */
-  readonly obstacle?: Obstacle;
-  /** No system packages are installed for it. */
-  readonly needsOnlyNpm?: boolean;
+function check(name: string, command: Command, needs: readonly Need[] = []): Stage {
+  return { name, command, needs, sharing: 'core' };
 }
 
-const node = process.execPath;
-/**
- * Tests run much code only briefly, and each test file starts without optimized code. Node.js 20 would spend a sixth of
- * their CPU time on optimizing, so this makes it wait about ten times as long.
- */
-const jitFlags = hasInterruptBudget(process.versions.v8) ? ['--interrupt-budget=700000'] : [];
-const nodeCommand = (...args: string[]): Stage['command'] => [node, ...jitFlags, ...args];
-const script = (file: string, ...args: string[]): Stage['command'] => nodeCommand('--import', 'tsx', file, ...args);
-const make = (...args: string[]): Stage['command'] => ['make', '--no-print-directory', ...args];
-const tsc = (project: string): Stage['command'] => [node, 'node_modules/@typescript/native/bin/tsc', '-p', project];
-
-const check = (name: string, tier: Tier, command: Stage['command']): Stage => ({
-  name,
-  tier,
-  command,
-  sharing: 'core',
-});
-
-/** Runs Jest with these arguments. */
-export function jestStage(name: string, tier: Tier, args = ['--selectProjects', name]): Stage {
-  return { name, tier, command: nodeCommand('node_modules/jest/bin/jest.js', ...args), isJest: true };
+/** A stage that creates clusters, and mostly waits for them. */
+function withClusters(stage: Stage): Stage {
+  return { sharing: 'background', preparedBy: ['images'], ...stage };
 }
-
-const inBackground = (stage: Stage): Stage => ({ ...stage, sharing: 'background' });
-
-/**
- * Runs a project's files on more workers than there are cores, because some of them wait for timers or processes. They
- * use no network, so they need no extra CAs, which would cost each Node.js process a tenth of a second to parse.
- */
-function parallelStage(name: string, extraWorkers: number): Stage {
-  const workers = Math.min(availableParallelism() + extraWorkers, 8);
-  const stage = jestStage(name, 'test', ['--selectProjects', name, `--maxWorkers=${workers}`]);
-  return { ...stage, env: { NODE_EXTRA_CA_CERTS: undefined } };
-}
-
-/** New on each day, and the same for all runs of that day. A failure prints its seed. */
-const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 
 /** Runs the test files that contain `text` again, with other variables. */
-function rerunStage(name: string, text: string, env: NodeJS.ProcessEnv): Stage {
-  const files = `$(grep -rlF --include='*.test.ts' "${text}" pkg cmd test)`;
-  const command = ['sh', '-c', `exec "$0" node_modules/jest/bin/jest.js ${files} "$@"`, node] as const;
-  return { name, tier: 'rest', command, isJest: true, env };
+function rerun(name: string, text: string, env: NodeJS.ProcessEnv): Stage {
+  return { name, command: ['test/support/runner/jest-containing.sh', text], isJest: true, env, needs: ['linux'] };
 }
 
-/** Runs the files of a slower stage that the commit selects. */
-function sampleStage(pool: string): Stage {
-  const command = script('test/support/runner/run-sample.ts', pool);
-  return { name: `${pool}-sample`, tier: 'test', command, isJest: true };
-}
+const clusterTools: readonly Need[] = ['kubectl', 'ps', 'ip', 'ss', 'curl', 'openssl', 'root', 'nodes'];
+const readmeSuite = 'test/e2e/smoke/readme';
+const versionTests = 'test/e2e/versions/';
+const dockerRuntime = 'test/e2e/demo/docker-runtime';
 
-/** These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it. */
-const vagrantfileTests = ['-r./vagrant/lib/host_check_test', 'vagrant/lib/vagrantfile_test.rb'];
-
-export const stages: readonly Stage[] = [
-  // It comes first, to use the cores that the static checks leave idle.
-  inBackground({
-    ...jestStage('smoke', 'test', ['test/e2e/smoke/', '--selectProjects', 'smoke']),
-    obstacle: needsRootlessNodes,
-  }),
-
-  check('types', 'static', tsc('tsconfig.json')),
-  check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
-  check('dead-code', 'static', nodeCommand('node_modules/knip/bin/knip.js', '--no-progress')),
-  check('dashboard-types', 'static', tsc('pkg/dashboard/tsconfig.json')),
-  check('format', 'static', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
-  {
-    ...check('shellcheck', 'static', script('test/support/runner/shellcheck.ts')),
-    obstacle: needsPrograms('shellcheck'),
-  },
-  check('generated', 'static', script('proto/generator/main.ts', '--check')),
-  check('releases', 'static', script('test/repository/releases/main.ts')),
-  jestStage('structure', 'static'),
-
-  inBackground({
-    name: 'replay',
-    tier: 'test',
-    command: script('test/upstream/replay/run.ts', '--gate'),
-    obstacle: needsRecordedKubectl,
-  }),
-  inBackground({ name: 'api-coverage', tier: 'test', command: script('test/upstream/api-coverage/run.ts', '--check') }),
-  { ...parallelStage('unit', 1), needsOnlyNpm: true },
-  parallelStage('integration', 2),
-
-  // Unpacks the nodes that the smoke test has built. The following clusters share them.
+/** `make test` installs nothing, needs no root, and must take at most ten minutes on two cores. */
+export const testStages: readonly Stage[] = [
+  // It builds the nodes with an empty cache. In a new clone, "images" takes over that build.
+  { name: 'readme', ...jestProject('smoke', readmeSuite), needs: ['temporary nodes'], sharing: 'background' },
   {
     name: 'images',
-    tier: 'test',
-    command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'],
-    sharing: 'none',
-    obstacle: needsNodes,
+    command: [process.execPath, 'dist/coxswain/start.cjs', 'cluster', 'images'],
+    needs: ['nodes'],
+    sharing: 'background',
   },
-  inBackground({ ...jestStage('demo', 'test'), obstacle: needsNodes }),
-  inBackground({ ...sampleStage('cluster'), obstacle: needsRootNodes }),
-  {
+  withClusters({ name: 'demo', ...jestProject('demo', except([dockerRuntime])), needs: ['make', 'nodes'] }),
+  withClusters({
     name: 'docker-smoke',
-    tier: 'test',
     command: ['test/e2e/containers/run.sh', '--smoke'],
     isJest: true,
-    obstacle: needsDocker,
-  },
+    needs: ['linux', 'curl', 'docker'],
+  }),
+  check('types', tsc('tsconfig.json')),
+  check('format', node('node_modules/@biomejs/biome/bin/biome', 'format', '.')),
+  { name: 'quick-unit', ...withExtraWorkers(0, jestProject('unit', except(longUnitFiles))), needs: [] },
   {
-    ...jestStage('versions', 'test', ['test/e2e/versions/', '--selectProjects', 'smoke']),
-    obstacle: () => needsNodes() ?? needsRootlessNodes(),
+    name: 'processes',
+    ...withExtraWorkers(1, jestProject('integration', ...basicIntegrationFiles)),
+    needs: ['linux'],
   },
-  check('fuzz', 'test', script('test/robustness/fuzz/main.ts')),
-  check('decisions', 'test', script('test/upstream/decisions/main.ts')),
-  {
-    ...check('vagrantfile', 'test', ['ruby', ...vagrantfileTests]),
-    env: { WORKERS: undefined },
-    obstacle: needsMinitest,
-  },
-  sampleStage('slow'),
-
-  // Without upstream's kubelet, the cluster stage would skip a test.
-  { name: 'binaries', tier: 'rest', command: ['test/integration/clients/fetch-client-go.sh'] },
-  inBackground(jestStage('cluster', 'rest')),
-  inBackground(jestStage('e2e', 'rest')),
-  jestStage('slow', 'rest'),
-  rerunStage('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
-  {
-    name: 'replay-1.34',
-    tier: 'rest',
-    command: ['env', 'KUBERNETES_VERSION=1.34', ...script('test/upstream/replay/run.ts', '--gate')],
-  },
-  // test/robustness/simulation/simulation.test.ts has seeds 1 to 25.
-  { name: 'simulation', tier: 'rest', command: make('simulation', 'SEED=26', 'SEEDS=275') },
-  check('new-seeds', 'rest', make('simulation', `SEED=${seedOfToday}`, 'SEEDS=100')),
-  rerunStage('new-inputs', "from 'fast-check'", { SEED: String(seedOfToday) }),
-  check('oracles', 'rest', script('test/upstream/oracles/main.ts', '--if-go', `--seed=${seedOfToday}`)),
-  { name: 'differential', tier: 'rest', command: make('differential', `SEED=${seedOfToday}`) },
-  check('costs', 'rest', make('costs')),
-  jestStage('clients', 'rest'),
-  jestStage('examples', 'rest'),
-  jestStage('dashboard', 'rest'),
-  { name: 'containers', tier: 'rest', command: ['test/e2e/containers/run.sh'], isJest: true },
-  { name: 'cri', tier: 'rest', command: ['test/e2e/cri/run.sh'], isJest: true },
-  // Only release 2.0.0 can create a Docker cluster with a container for each node.
-  { name: 'upgrade', tier: 'rest', command: ['test/e2e/upgrade-from.sh', 'b1412221', 'default', 'docker'] },
-  { name: 'macos', tier: 'rest', command: make('simulated-hosts', 'SIMULATE=macos'), sharing: 'none' },
-  // Last, because it reuses what the other stages have downloaded.
-  { name: 'hosts', tier: 'rest', command: ['test/platforms/hosts/run.sh', 'quick'], sharing: 'none' },
 ];
 
-const groups: Readonly<Record<string, readonly Tier[]>> = {
-  static: ['static'],
-  test: ['static', 'test'],
-  rest: ['rest'],
-  all: ['static', 'test', 'rest'],
-};
+const furtherChecks: readonly Stage[] = [
+  check('lint', node('node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto')),
+  check('dead-code', node('node_modules/knip/bin/knip.js', '--no-progress')),
+  { name: 'structure', ...inJest('--runInBand', '--selectProjects', 'structure'), needs: ['git'], sharing: 'core' },
+  check('releases', script('test/repository/releases/main.ts')),
+  check('dashboard-types', tsc('pkg/dashboard/tsconfig.json')),
+  check('shellcheck', script('test/support/runner/shellcheck.ts'), ['shellcheck', 'git']),
+  check('generated', script('proto/generator/main.ts', '--check')),
+];
 
-/** Forbids skips in a stage of `make test`. */
-export const withoutSkips = (stage: Stage): Stage =>
-  stages.some(({ name, tier }) => name === stage.name && tier !== 'rest') ? { ...stage, forbidsSkips: true } : stage;
+export const staticChecks: readonly string[] = ['types', 'format', ...furtherChecks.map(({ name }) => name)];
 
-export class UnknownStageError extends Error {}
+/** `make test-ci` adds these. Both together must take at most 25 minutes on two cores. */
+export const ciStages: readonly Stage[] = [
+  withClusters({
+    name: 'smoke',
+    ...jestProject('smoke', except([readmeSuite, versionTests])),
+    needs: ['nodes', 'rootless nodes'],
+  }),
+  withClusters({
+    name: 'versions',
+    ...jestProject('smoke', versionTests),
+    needs: ['nodes', 'rootless nodes'],
+  }),
+  withClusters({ name: 'docker-runtime', ...jestProject('demo', dockerRuntime), needs: ['make', 'root', 'nodes'] }),
+  withClusters({
+    name: 'cluster-sample',
+    ...inJest(...clusterSample),
+    // The cluster in .coxswain and its port belong to the user.
+    env: { TEST_CLUSTER_DIR: path.resolve('.cache/sample'), TEST_CLUSTER_PORT: '16443' },
+    needs: clusterTools,
+  }),
+  ...furtherChecks,
+  { name: 'long-unit', ...withExtraWorkers(0, jestProject('unit', ...longUnitFiles)), needs: [] },
+  { name: 'integration', ...withExtraWorkers(2, jestProject('integration')), needs: ['linux'] },
+  check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']),
+  { name: 'slow-sample', ...inJest(...slowSample, '--runInBand'), needs: ['linux'], sharing: 'core' },
+  {
+    name: 'node-24',
+    command: [
+      node24Program,
+      jestProgram,
+      node24Files.join('|'),
+      '--runInBand',
+      '--selectProjects',
+      'unit',
+      'integration',
+    ],
+    isJest: true,
+    env: { PATH: `${path.dirname(node24Program)}${path.delimiter}${process.env['PATH']}` },
+    needs: ['node 24'],
+    sharing: 'core',
+  },
+  check('fuzz', script('test/robustness/fuzz/main.ts')),
+  check('decisions', script('test/upstream/decisions/main.ts')),
+  check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')),
+  {
+    // These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it.
+    ...check('vagrantfile', ['ruby', '-r./vagrant/lib/host_check_test', 'vagrant/lib/vagrantfile_test.rb']),
+    env: { WORKERS: undefined },
+    needs: ['minitest'],
+  },
+];
 
-/** Returns the stages that the names select. A name is a group, a stage, or the path of test files. */
-export function selectStages(given: readonly string[]): readonly Stage[] {
-  const names = given.flatMap((name) => (name === 'verify' ? ['static', 'unit'] : (formerStages.get(name) ?? name)));
-  const paths = names.filter((name) => name.includes('/'));
-  const known = ['verify', ...Object.keys(groups), ...stages.map(({ name }) => name)];
-  const unknown = names.find((name) => !paths.includes(name) && !known.includes(name));
-  if (unknown !== undefined)
-    throw new UnknownStageError(`unknown stage "${unknown}": use a path, or one of ${known.join(', ')}`);
-  // Otherwise two of these stages could build the images at the same time.
-  if (names.includes('rest')) names.push('images');
-  const tiers = names.flatMap((name) => groups[name] ?? []);
-  const selected = stages.flatMap((stage): Stage[] => {
-    if (tiers.includes(stage.tier)) return [stage];
-    // A stage that is named on its own prints its output as it runs.
-    return names.includes(stage.name) ? [stage.sharing === 'background' ? { ...stage, sharing: 'none' } : stage] : [];
-  });
-  return paths.length === 0 ? selected : [...selected, ...fileStages(paths)];
-}
+/** `make test-all` adds these. */
+export const longStages: readonly Stage[] = [
+  {
+    name: 'binaries',
+    command: ['test/integration/clients/fetch-client-go.sh'],
+    needs: ['upstream binaries'],
+    sharing: 'none',
+  },
+  withClusters({ name: 'cluster', ...jestProject('cluster'), needs: clusterTools, preparedBy: ['images', 'binaries'] }),
+  withClusters({ name: 'e2e', ...jestProject('e2e'), needs: clusterTools, preparedBy: ['images', 'binaries'] }),
+  { name: 'slow', ...jestProject('slow'), needs: ['etcd', 'etcd 3.5', 'recorded kubectl'], preparedBy: ['images'] },
+  rerun('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
+  {
+    name: 'replay-1.34',
+    command: script('test/upstream/replay/run.ts', '--gate'),
+    env: { KUBERNETES_VERSION: '1.34' },
+    needs: ['recorded kubectl'],
+  },
+  // test/robustness/simulation/simulation.test.ts has seeds 1 to 25.
+  check('simulation', make('simulation', 'SEED=26', 'SEEDS=275'), ['make']),
+  check('costs', make('costs'), ['make']),
+  { name: 'clients', ...jestProject('clients'), needs: ['recorded kubectl'] },
+  { name: 'examples', ...jestProject('examples'), needs: ['node 24'] },
+  { name: 'dashboard', ...jestProject('dashboard'), needs: ['chromium', 'firefox'] },
+  {
+    name: 'containers',
+    command: ['test/e2e/containers/run.sh'],
+    isJest: true,
+    needs: ['curl', 'containerd', 'nodes', 'docker'],
+    preparedBy: ['images', 'binaries'],
+  },
+  { name: 'cri', command: ['test/e2e/cri/run.sh'], isJest: true, needs: ['root', 'nodes'], preparedBy: ['images'] },
+  {
+    // Only release 2.0.0 can create a Docker cluster with a container for each node.
+    name: 'upgrade',
+    command: ['test/e2e/upgrade-from.sh', 'b1412221', 'default', 'docker'],
+    needs: ['history', 'make', 'containerd', 'root', 'nodes'],
+    preparedBy: ['images'],
+  },
+  {
+    name: 'macos',
+    command: make('simulated-hosts', 'SIMULATE=macos'),
+    needs: ['make', 'containerd', 'ip', 'root', 'nodes'],
+    sharing: 'none',
+  },
+  {
+    name: 'hosts',
+    command: ['test/platforms/hosts/run.sh', 'quick'],
+    needs: ['git', 'debootstrap', 'root', 'nodes'],
+    preparedBy: ['images'],
+    sharing: 'none',
+  },
+];
 
-/** Whether a path is a unit test, or a directory without tests of another tier. */
-function hasOnlyUnitTests(file: string): boolean {
-  const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
-  const files = isDirectory ? readdirSync(file, { recursive: true, encoding: 'utf8' }) : [];
-  const otherTier = /\.(integration|smoke|slow|e2e)\.test|test\/(e2e|integration|upstream\/contract)/;
-  return ![file, ...files].some((name) => otherTier.test(name));
-}
+/** By default, it is new on each day. A failure prints its seed. */
+const seed = process.env['SEED'] || String(Math.floor(Date.now() / 86_400_000) * 1000);
 
-/** Files of a stage with a wrapper script run through that script, which provides Docker or a node. */
-function fileStages(paths: readonly string[]): readonly Stage[] {
-  const wrapped = stages.filter(({ isJest, command }) => isJest && command[0] !== node);
-  const pathsOf = ({ name }: Stage): string[] => paths.filter((file) => file.includes(`test/e2e/${name}/`));
-  const plain = paths.filter((file) => !wrapped.some((stage) => pathsOf(stage).includes(file)));
-  return [
-    ...(plain.length > 0
-      ? [{ ...jestStage('files', 'test', plain), needsOnlyNpm: plain.every(hasOnlyUnitTests) }]
-      : []),
-    ...wrapped
-      .filter((stage) => pathsOf(stage).length > 0)
-      .map((stage): Stage => ({ ...stage, command: [...stage.command, ...pathsOf(stage)] })),
-  ];
-}
+/** `make test-random` runs these. They can fail without a change to the code, so they do not decide a release. */
+export const randomStages: readonly Stage[] = [
+  check('new-seeds', make('simulation', `SEED=${seed}`, 'SEEDS=100'), ['make']),
+  rerun('new-inputs', "from 'fast-check'", { SEED: seed }),
+  check('oracles', script('test/upstream/oracles/main.ts', `--seed=${seed}`), ['go']),
+  { name: 'differential', command: make('differential', `SEED=${seed}`), needs: ['make', 'go', 'upstream server'] },
+];
+
+export const stages: readonly Stage[] = [...testStages, ...ciStages, ...longStages, ...randomStages];

@@ -60,12 +60,11 @@ async function main(): Promise<void> {
       seed: { type: 'string', default: String(Date.now()) },
       count: { type: 'string', default: '5000' },
       record: { type: 'boolean', default: false },
-      'if-go': { type: 'boolean', default: false },
     },
   });
   if (!isGoInstalled()) {
     process.stderr.write('The oracles did not run, because Go is not installed.\n');
-    process.exitCode = values['if-go'] ? 0 : 2;
+    process.exitCode = 2;
     return;
   }
   for (const name of positionals.length > 0 ? positionals : Object.keys(oracles))

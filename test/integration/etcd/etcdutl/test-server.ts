@@ -4,7 +4,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { isRunning, singleMemberFlags, startMember, stopMember } from '../../../support/etcd-member.ts';
 
-/** For tests: upstream's binaries, installed or in .cache/etcd-tools (fetched by node test/support/fetch-etcd.mjs). */
+/** For tests: upstream's binaries, installed or in .cache/etcd-tools (fetched by "make deps"). */
 export interface RealTools {
   readonly version: string;
   readonly etcd: string;
@@ -25,7 +25,7 @@ export const realTools: readonly RealTools[] = candidates.flatMap((tools) => {
   return version === undefined ? [] : [{ ...tools, version }];
 });
 if (!existsSync(fetched))
-  process.stderr.write('etcd 3.5 is not here (node test/support/fetch-etcd.mjs fetches it): its tests are skipped\n');
+  process.stderr.write('etcd 3.5 is not here ("make deps" fetches it): its tests are skipped\n');
 
 /** A single-member cluster. */
 export class TestServer {

@@ -1,0 +1,117 @@
+name: nightly
+
+on:
+  schedule:
+    - cron: '47 3 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # One job for each stage that "make test-all" and "make test-random" add to CI. Each installs its Debian packages.
+  stage:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { stage: cluster, micromamba: true }
+          - { stage: e2e, go: true, micromamba: true }
+          - { stage: slow, go: true, micromamba: true }
+          - { stage: full-sweeps }
+          - { stage: replay-1.34 }
+          - { stage: simulation }
+          - { stage: costs }
+          - { stage: clients, go: true, micromamba: true }
+          - { stage: examples, go: true }
+          - { stage: dashboard }
+          - { stage: containers, go: true, micromamba: true }
+          - { stage: cri }
+          - { stage: upgrade, history: true }
+          - { stage: macos }
+          - { stage: hosts }
+          - { stage: new-seeds }
+          - { stage: new-inputs }
+          - { stage: oracles, go: true }
+          - { stage: differential, go: true, micromamba: true }
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --cgroupns=host
+      # Nodes mount overlays, which cannot be stored on the container's own overlay.
+      volumes: [/tmp, /var/tmp, '/lib/modules:/lib/modules:ro']
+    steps:
+      - uses: actions/checkout@v5
+      - run: git config --system --add safe.directory '*'
+      # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
+      - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
+      # Ubuntu's kernel restricts the user namespaces of ordinary users, also in a container.
+      - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
+      - if: matrix.history
+        run: git fetch --unshallow
+      - if: matrix.go
+        uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
+      - if: matrix.micromamba
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - run: make test STAGE=${{ matrix.stage }} STRICT=1
+        env:
+          # The newest libraries of Kubernetes need a later Go.
+          GOTOOLCHAIN: auto
+      - uses: actions/upload-artifact@v6
+        if: always()
+        with:
+          name: results-${{ matrix.stage }}
+          path: .cache/results
+          include-hidden-files: true
+
+  pins:
+    name: Debian packages are current
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      # Debian updates a pinned package in most weeks, and that is no fault of the commit.
+      - run: |
+          if ! npx tsx deploy/images/list-packages.ts --check > outdated.txt; then
+            grep . outdated.txt # A check that failed for another reason lists nothing.
+            echo '::warning::Debian has updated pinned packages'
+          fi
+
+  # An ordinary user installs the published manifests, with images from the projects' registries.
+  ecosystem:
+    name: make ecosystem
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: |
+          sudo apt-get update && sudo apt-get install -y uidmap
+          sudo modprobe -a br_netfilter vxlan ipip ip_set xt_set
+          sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
+          sudo apparmor_parser -r /etc/apparmor.d/coxswain
+          sudo loginctl enable-linger "$USER"
+      - run: make ecosystem
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: ecosystem
+          path: .cache/ecosystem/logs
+          include-hidden-files: true

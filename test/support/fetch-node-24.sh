@@ -1,0 +1,26 @@
+#!/bin/bash
+# Unpacks conda-forge's Node.js 24 and its libraries into .cache/clients/node-24, unless it is there. node-24.sha256 pins
+# the packages, as "micromamba list --explicit --sha256" names them.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../.."
+target=$PWD/.cache/clients/node-24
+checksums=$PWD/test/support/node-24.sha256
+[ ! -x "$target/bin/node" ] || exit 0
+if [ "$(uname -m)" != x86_64 ]; then
+  echo 'Node.js 24 is pinned for x86_64 only; set NODE24_BIN for the tests that need it'
+  exit
+fi
+
+mkdir -p "$(dirname "$target")"
+work=$(mktemp -d "$target.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+awk '{print "https://conda.anaconda.org/conda-forge/linux-64/" $2}' "$checksums" |
+  xargs curl --fail --silent --show-error --location --retry 3 --remote-name-all
+sha256sum --check --quiet "$checksums"
+mkdir root
+for package in *.conda; do
+  unzip -p "$package" 'pkg-*.tar.zst' | tar --zstd --extract --no-same-owner --directory=root
+done
+rm -rf "$target"
+mv root "$target"

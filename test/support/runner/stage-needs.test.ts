@@ -1,0 +1,85 @@
+// Removes each program in turn from a host that has stubs of all, and runs the stages that use it.
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { must } from '../../../pkg/base/assert.ts';
+import { linux, testWith } from '../../../pkg/base/testing/host-features.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { summary, totalOf, type StageResult } from './results.ts';
+import { runStage } from './run-stage.ts';
+import { stages } from './stages.ts';
+
+// The probes start their programs in the stubs' directory. `coxswain doctor` reports a failure if its stub is missing.
+const mockHost = temporaryDirectory('host-');
+jest.mock('node:child_process', () => {
+  const actual = jest.requireActual<typeof import('node:child_process')>('node:child_process');
+  const onHost = (program: string, args: readonly string[]) =>
+    actual.spawnSync(program, args, { cwd: mockHost, env: { PATH: mockHost } });
+  function spawnSync(program: string, args: readonly string[]): object {
+    const driver = args.find((arg) => arg.startsWith('--driver='))?.split('=')[1];
+    if (driver === undefined) return onHost(program, args);
+    const checks = [{ status: onHost(`${driver}-driver`, []).status === 0 ? 'ok' : 'failed', detail: 'no stub' }];
+    return { stdout: JSON.stringify({ drivers: [{ checks }] }) };
+  }
+  return { ...actual, spawnSync };
+});
+
+const onCluster = 'cluster-sample cluster e2e';
+const asRoot = `${onCluster} docker-smoke docker-runtime containers cri upgrade macos hosts`;
+const stagesByProgram: Readonly<Record<string, string>> = {
+  'namespaces-driver': `${asRoot} readme images demo smoke versions`,
+  unshare: asRoot,
+  nsenter: 'docker-smoke containers',
+  containerd: 'containers upgrade macos',
+  curl: `${onCluster} docker-smoke containers`,
+  ip: `${onCluster} macos`,
+  kubectl: onCluster,
+  openssl: onCluster,
+  ps: onCluster,
+  ss: onCluster,
+  make: 'demo docker-runtime simulation costs upgrade macos new-seeds differential',
+  git: 'structure shellcheck upgrade hosts',
+  go: 'oracles differential',
+  micromamba: 'binaries differential',
+  shellcheck: 'shellcheck',
+  ruby: 'vagrantfile',
+  chromium: 'dashboard',
+  firefox: 'dashboard',
+  debootstrap: 'hosts',
+  etcd: 'slow',
+  '.cache/etcd-tools/usr/bin/etcd': 'slow',
+  '.cache/clients/kubectl': 'replay replay-1.34 slow clients',
+  '.cache/clients/node-24/bin/node': 'node-24 examples',
+};
+
+function run(name: string): Promise<StageResult> {
+  const { needs } = must(
+    stages.find((stage) => stage.name === name),
+    `${name} is a stage`,
+  );
+  return runStage({ name, needs, command: ['true'] }, { directory: mockHost, isVerbose: false });
+}
+
+beforeAll(() => {
+  process.env = { PATH: process.env['PATH'] };
+  for (const program of [...Object.keys(stagesByProgram), 'setpriv']) {
+    const stub = path.join(mockHost, program);
+    mkdirSync(path.dirname(stub), { recursive: true });
+    writeFileSync(stub, '#!/bin/sh\n', { mode: 0o755 });
+  }
+});
+
+testWith(linux)('with all programs, every stage runs', async () => {
+  const results = await Promise.all(stages.map(({ name }) => run(name)));
+  expect(totalOf(results)).toEqual({ passed: stages.length, failed: 0, skipped: 0 });
+});
+
+test.each(Object.entries(stagesByProgram))('without %s, these are left out: %s', async (program, names) => {
+  const stub = path.join(mockHost, program);
+  renameSync(stub, `${stub}.removed`);
+  const results = await Promise.all(names.split(' ').map(run));
+  renameSync(`${stub}.removed`, stub);
+  for (const result of results) {
+    expect(summary([result], 0)).toContain(`the stage ${result.stage.name}\n\n0 passed, 0 failed, 1 skipped`);
+    expect(totalOf([{ ...result, stage: { ...result.stage, forbidsSkips: true } }]).failed).toBe(1);
+  }
+});
