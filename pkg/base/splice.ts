@@ -87,6 +87,17 @@ export function abortConnection(connection: Duplex): void {
   }
 }
 
+/** Closes a connection after the data that was written. The peer may read at its own pace, but not send forever. */
+export function closeAfterWriting(connection: Duplex): void {
+  connection.end(() => resetAfterLinger(connection));
+}
+
+/** Closes a stream whose peer has left, once the data that has arrived has been read. */
+export function closeAfterReading(stream: Duplex): void {
+  if (stream.readableEnded) stream.destroy();
+  else stream.once('end', () => stream.destroy());
+}
+
 async function copy(from: Duplex, to: Duplex): Promise<void> {
   from.pipe(to, { end: false });
   if (from.readableEnded) to.end();
@@ -112,8 +123,8 @@ function passOnClose(from: Duplex, to: Duplex): void {
     to.write(chunk);
   }
   if (to.writableEnded || isEncrypted(to)) {
-    // There is no failure to report, or no way to report it. The peer may read at its own pace, but not send forever.
-    to.end(() => resetAfterLinger(to));
+    // There is no failure to report, or no way to report it.
+    closeAfterWriting(to);
   } else {
     abortConnection(to);
   }

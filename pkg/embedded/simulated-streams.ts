@@ -1,68 +1,52 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { duplexPair, type Duplex } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
+import type { FunctionResponse } from '../apiserver/outgoing/function-outgoing.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { serveInOrder } from '../base/http/http-order.ts';
+import { isWebSocket } from '../base/http/web-socket.ts';
 import type { SimulatedNodes } from '../simulator/simulated-nodes.ts';
 import type { Input } from '../simulator/process.ts';
 import { runSession, parseSessionRequest, type SessionStreams } from '../simulator/run-session.ts';
-import { acceptSpdyCommand } from '../transport/spdy/accept-spdy-command.ts';
-import { failureText, finish, statusText } from '../transport/spdy/remote-streams.ts';
-import { SpdyServer } from '../transport/spdy/server.ts';
-
-/** Returns a connected stream pair. Closing one end closes the other, as with a socket. */
-function connection(): readonly [Duplex, Duplex] {
-  const [one, other] = duplexPair();
-  one.on('close', () => other.destroy());
-  other.on('close', () => one.destroy());
-  return [one, other];
-}
+import { acceptCommand } from '../transport/streaming/accept-command.ts';
+import { acceptPorts } from '../transport/streaming/accept-ports.ts';
+import type { UpgradeRequest } from '../transport/streaming/handshake.ts';
+import { exitStatus, failureStatus, finish } from '../transport/streaming/remote-streams.ts';
+import { requestedPorts, requestedStreams } from '../transport/streaming/stream-query.ts';
+import { upgradeInProcess } from './in-process-upgrade.ts';
 
 /** Connects an `exec`, `attach` or `port-forward` client to a simulated container, in place of a kubelet. */
-export function joinStreams(request: OutgoingRequest, nodes: SimulatedNodes): Upgraded {
-  if (!request.path.startsWith('/portForward/'))
-    return acceptCommand(request.path, (streams) => runSession(parseSessionRequest(request.path), nodes, streams));
-  const [client, kubelet] = connection();
-  forwardPorts(kubelet, request.path, nodes);
-  return upgraded(client, 'portforward.k8s.io');
+export function joinStreams(request: OutgoingRequest, nodes: SimulatedNodes): Promise<Upgraded | FunctionResponse> {
+  if (request.path.startsWith('/portForward/')) {
+    return upgradeInProcess(request, (upgrade) => forwardPorts(upgrade, request.path, nodes));
+  }
+  const session = parseSessionRequest(request.path);
+  return serveCommand(request, (streams) => runSession(session, nodes, streams));
 }
 
 /** Runs a command and resolves to its exit code. */
 type Command = (streams: SessionStreams) => Promise<number>;
 
 /** Accepts the API server's upgrade of an `exec` or `attach` request, and connects its streams to a command. */
-export function acceptCommand(path: string, command: Command): Upgraded {
-  const [client, kubelet] = connection();
-  // This fails if the client disconnects before opening its streams.
-  runCommand(kubelet, path, command).catch(() => kubelet.destroy());
-  return upgraded(client, 'v4.channel.k8s.io');
+export function serveCommand(request: OutgoingRequest, command: Command): Promise<Upgraded | FunctionResponse> {
+  return upgradeInProcess(request, (upgrade) => runCommand(upgrade, request.path, command));
 }
 
-function upgraded(socket: Duplex, protocol: string): Upgraded {
-  const rawHeaders = ['Connection', 'Upgrade', 'Upgrade', 'SPDY/3.1', 'X-Stream-Protocol-Version', protocol];
-  return { kind: 'upgraded', socket, head: Buffer.alloc(0), rawHeaders };
-}
-
-async function runCommand(socket: Duplex, path: string, command: Command): Promise<void> {
+async function runCommand(upgrade: UpgradeRequest, path: string, command: Command): Promise<void> {
   const { searchParams } = new URL(path, 'https://kubelet');
-  const [stdin, stdout, stderr, tty] = ['input', 'output', 'error', 'tty'].map(
-    (name) => searchParams.get(name) === '1',
-  );
-  const wanted = { stdin: stdin === true, stdout: stdout === true, stderr: stderr === true, tty: tty === true };
-  const streams = await acceptSpdyCommand(socket, Buffer.alloc(0), wanted, new SystemClock());
+  const streams = await acceptCommand(upgrade, requestedStreams(searchParams), new SystemClock());
+  if (streams === undefined) return;
   streams.resize?.resume();
   const write = (stream: Duplex | undefined) => (piece: string) =>
-    void (stream?.destroyed === false && stream.write(piece));
+    void (stream?.writable === true && stream.write(piece));
   const session = command({
     input: streams.stdin === undefined ? undefined : inputOf(streams.stdin),
     out: write(streams.stdout),
     err: write(streams.stderr),
   });
-  const status = await Promise.race([session.then(statusText), streams.closed.then(() => '')]).catch((err: unknown) =>
-    failureText(errorMessage(err)),
-  );
+  const status = await session.then(exitStatus, (err: unknown) => failureStatus(errorMessage(err)));
   await finish(streams, status);
 }
 
@@ -77,18 +61,11 @@ function inputOf(stream: Duplex): Input {
   };
 }
 
-/** Each forwarded connection has a data stream and an error stream with the same request ID. */
-function forwardPorts(socket: Duplex, path: string, nodes: SimulatedNodes): void {
-  const [, , namespace = '', name = ''] = new URL(path, 'https://kubelet').pathname.split('/').map(decodeURIComponent);
-  const pairs = new Map<string, Partial<Record<'data' | 'error', Duplex>>>();
-  new SpdyServer(socket, Buffer.alloc(0), (stream, headers) => {
-    const port = Number(headers.get('port'));
-    const id = headers.get('requestid') ?? String(port);
-    const pair = { ...pairs.get(id), [headers.get('streamtype') ?? '']: stream };
-    pairs.set(id, pair);
-    const { data, error } = pair;
-    if (data === undefined || error === undefined) return;
-    pairs.delete(id);
+async function forwardPorts(upgrade: UpgradeRequest, path: string, nodes: SimulatedNodes): Promise<void> {
+  const { pathname, searchParams } = new URL(path, 'https://kubelet');
+  const [, , namespace = '', name = ''] = pathname.split('/').map(decodeURIComponent);
+  const ports = isWebSocket(upgrade.request) ? requestedPorts(searchParams) : [];
+  await acceptPorts(upgrade, ports, async (port, data, error) => {
     error.resume();
     if (nodes.find(namespace, name)?.containers.handler(port) === undefined) {
       error.end(`error forwarding port ${port} to pod: dial tcp4 127.0.0.1:${port}: connect: connection refused`);
@@ -101,6 +78,7 @@ function forwardPorts(socket: Duplex, path: string, nodes: SimulatedNodes): void
     );
     serveInOrder(server);
     server.emit('connection', data);
+    await new Promise((resolve) => data.once('close', resolve));
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Outgoing, OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
-import { functionOutgoing, splitOutgoing } from '../apiserver/outgoing/function-outgoing.ts';
+import { functionOutgoing, type FunctionResponse, splitOutgoing } from '../apiserver/outgoing/function-outgoing.ts';
 import { cidrContains, parseCidr } from '../api/addresses.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Runnable } from '../base/lifecycle.ts';
@@ -15,7 +15,7 @@ import { openInProcessSocket, type InProcessSocket } from './in-process-socket.t
 const simulatedRange = '198.18.0.0/15';
 
 /** Serves an upgraded `exec`, `attach` or `port-forward` connection. Without it, these requests fail. */
-export type JoinStreams = (request: OutgoingRequest, nodes: SimulatedNodes) => Upgraded;
+export type JoinStreams = (request: OutgoingRequest, nodes: SimulatedNodes) => Promise<Upgraded | FunctionResponse>;
 
 async function textOf(body: OutgoingRequest['body'] = ''): Promise<string> {
   if (typeof body === 'string') return body;

@@ -1,106 +1,144 @@
 import type { WebSocket } from 'ws';
-import type { UpgradeResponse } from './upgrade.ts';
-import type { ExecOptions } from './pod-location.ts';
-import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
 import { messageBuffer } from '../../base/http/web-socket.ts';
+import { parseJsonObject } from '../../base/json.ts';
+import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
+import {
+  commandChannels,
+  type CommandStatus,
+  exitStatus,
+  failureStatus,
+  inputGraceMs,
+  type Streams,
+} from '../../transport/streaming/remote-streams.ts';
+import type { Upgraded } from '../contracts/outgoing.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
 
-/** The first byte of every WebSocket message. */
-const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
-
-/** The WebSocket subprotocols that are translated; v5 adds the close message to v4. */
-export const translatedProtocols: readonly string[] = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
-export const spdyProtocol = 'v4.channel.k8s.io';
+/** The close code of a WebSocket that ended without a close frame. */
+const abnormalClosure = 1006;
+/** The Status of a failed command repeats its arguments, which can take a megabyte. */
+const statusBytesMax = 4 * 1024 * 1024;
 
 /**
- * Connects a WebSocket client with a SPDY server for one remote command: each channel is one SPDY stream. Resolves when
- * either side has closed. Closes with code 1000 once the server has ended its streams.
+ * Connects a WebSocket client of `v5.channel.k8s.io` with a runtime's SPDY server. Each channel is one SPDY stream.
+ * Runtimes serve all earlier versions themselves.
  */
-export function translateCommand(
-  client: WebSocket,
-  backend: UpgradeResponse & { readonly kind: 'upgraded' },
-  options: ExecOptions,
-): Promise<void> {
-  return new Promise((resolve) => {
-    let errorSent = false;
-    const spdy = new SpdyClient(backend.socket, backend.head, (cause) => {
-      if (!errorSent) {
-        sender.send(failureMessage(cause?.message ?? 'the connection to the node closed before the command ended'));
-      }
-      sender.end();
-      resolve();
-    });
-    const sender = new WebSocketSender(client, spdy);
-    const send = (channel: number, payload: Buffer): void => {
-      sender.send(Buffer.concat([Buffer.from([channel]), payload]));
-    };
-    const waitingFor = new Set<string>();
-    const receive = (type: 'stdout' | 'stderr' | 'error'): SpdyStream => {
-      waitingFor.add(type);
-      return spdy.open(
-        { streamtype: type },
-        {
-          onData: (payload) => {
-            if (type === 'error') errorSent = true;
-            send(channels[type], payload);
-          },
-          onEnd: () => {
-            waitingFor.delete(type);
-            if (waitingFor.size > 0) return;
-            if (errorSent) sender.end();
-            spdy.close();
-          },
-        },
-      );
-    };
-    const outgoing = (type: 'stdin' | 'resize'): SpdyStream =>
-      spdy.open({ streamtype: type }, { onData: () => undefined, onEnd: () => undefined });
+export class CommandTranslator {
+  /** Resolves when the connection to the node has closed. */
+  readonly closed: Promise<void>;
+  readonly #client: WebSocket;
+  readonly #spdy: SpdyClient;
+  readonly #sender: WebSocketSender;
+  readonly #inputs = new Map<number, SpdyStream>();
+  #openOutputs = 0;
+  #statusBytes = Buffer.alloc(0);
+  #hasInput = false;
+  #hasEnded = false;
+  #graceTimer: Timer | undefined;
 
-    receive('error');
-    const stdin = options.stdin ? outgoing('stdin') : undefined;
-    if (options.stdout) receive('stdout');
-    if (options.stderr) receive('stderr');
-    const resize = options.tty ? outgoing('resize') : undefined;
-    spdy.onDrain(() => client.resume());
-    // An empty message means to the client that the streams are open.
-    send(options.stdout ? channels.stdout : channels.error, Buffer.alloc(0));
-
-    client.on('message', (data) => {
-      const message = messageBuffer(data);
-      const payload = message.subarray(1);
-      switch (message[0]) {
-        case channels.stdin:
-          if (stdin?.write(payload) === false) client.pause();
-          return;
-        case channels.resize:
-          if (resize?.write(payload) === false) client.pause();
-          return;
-        case channels.close:
-          if (payload[0] === channels.stdin) stdin?.end();
-          return;
-        default:
-          client.close(1002, 'unknown channel');
-      }
-    });
-    client.on('error', () => spdy.close());
-    client.on('close', () => {
-      stdin?.end();
-      spdy.close();
-    });
+  constructor(client: WebSocket, backend: Upgraded, streams: Streams, clock: Clock) {
+    this.#client = client;
+    this.closed = new Promise((resolve) => backend.socket.once('close', () => resolve()));
+    this.#spdy = new SpdyClient(backend.socket, backend.head, () => this.#end());
+    this.#sender = new WebSocketSender(client, this.#spdy);
+    this.#openOutput('error');
+    if (streams.stdin) this.#openInput('stdin');
+    if (streams.stdout) this.#openOutput('stdout');
+    if (streams.stderr && !streams.tty) this.#openOutput('stderr');
+    if (streams.tty) this.#openInput('resize');
+    this.#spdy.onDrain(() => client.resume());
+    this.#sender.send(readyMessage(streams));
+    client.on('message', (message) => this.#receive(messageBuffer(message)));
+    client.on('error', () => undefined);
+    client.on('close', (code) => this.#continueWithoutClient(code !== abnormalClosure && !streams.tty, clock));
     client.resume();
-  });
+  }
+
+  #openInput(type: 'stdin' | 'resize'): void {
+    const stream = this.#spdy.open({ streamtype: type }, { onData: () => undefined, onEnd: () => undefined });
+    this.#inputs.set(commandChannels[type], stream);
+  }
+
+  #openOutput(type: 'stdout' | 'stderr' | 'error'): void {
+    const onData = (payload: Buffer): void => {
+      if (type !== 'error') {
+        this.#sender.send(Buffer.concat([Buffer.of(commandChannels[type]), payload]));
+      } else if (this.#statusBytes.length < statusBytesMax) {
+        this.#statusBytes = Buffer.concat([this.#statusBytes, payload]);
+      }
+    };
+    const onEnd = (): void => {
+      this.#openOutputs--;
+      if (this.#openOutputs === 0) this.#end();
+    };
+    this.#openOutputs++;
+    this.#spdy.open({ streamtype: type }, { onData, onEnd });
+  }
+
+  /** As upstream does, this ignores messages for a channel that is not open. */
+  #receive(message: Buffer): void {
+    if (message.length < 2) return;
+    const channel = message.readUInt8(0);
+    if (channel === commandChannels.close) {
+      this.#endInput(message.readUInt8(1));
+      return;
+    }
+    if (channel === commandChannels.stdin) this.#hasInput = true;
+    if (this.#inputs.get(channel)?.write(message.subarray(1)) === false) this.#client.pause();
+  }
+
+  #endInput(channel: number): void {
+    this.#inputs.get(channel)?.end();
+    this.#inputs.delete(channel);
+  }
+
+  /**
+   * A runtime drops unread input when its connection closes, so a command that has input keeps the connection until it
+   * exits. A terminal session, or a command whose client was cut off, may never exit, and gets a limited time.
+   */
+  #continueWithoutClient(waitsForExit: boolean, clock: Clock): void {
+    if (this.#hasEnded) return;
+    this.#endInput(commandChannels.stdin);
+    if (!this.#hasInput) this.#spdy.close();
+    else if (!waitsForExit) this.#graceTimer = clock.after(inputGraceMs, () => this.#spdy.close());
+  }
+
+  /** The Status follows all output, because some clients stop reading when they get it. */
+  #end(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#graceTimer?.cancel();
+    this.#sender.send(statusMessage(translatedStatus(this.#statusBytes.toString())));
+    this.#sender.end();
+    this.#spdy.close();
+  }
 }
 
-/** Returns a Status on the error channel, with which version 4 and later report why a command did not run. */
-export function failureMessage(message: string): Buffer {
-  const text = `Internal error occurred: ${message}`;
-  const status = {
-    metadata: {},
-    status: 'Failure',
-    message: text,
-    reason: 'InternalError',
-    details: { causes: [{ message }] },
-    code: 500,
-  };
-  return Buffer.concat([Buffer.from([channels.error]), Buffer.from(JSON.stringify(status))]);
+/** Tells a client why its command could not be started, and closes the WebSocket. */
+export function reportStartFailure(client: WebSocket, streams: Streams, reason: string): void {
+  client.on('error', () => undefined);
+  client.send(readyMessage(streams));
+  client.send(statusMessage(failureStatus(reason)));
+  client.resume();
+  client.close(1000);
+}
+
+/** An empty message on the first output channel tells the client that the streams are open. */
+function readyMessage({ stdout, stderr }: Streams): Buffer {
+  if (stdout) return Buffer.of(commandChannels.stdout);
+  return Buffer.of(stderr ? commandChannels.stderr : commandChannels.error);
+}
+
+function statusMessage(status: CommandStatus): Buffer {
+  return Buffer.concat([Buffer.of(commandChannels.error), Buffer.from(JSON.stringify(status))]);
+}
+
+/** Upstream keeps only the exit code or the message of the runtime's Status. */
+function translatedStatus(text: string): CommandStatus {
+  const status = parseJsonObject(text) as CommandStatus | undefined;
+  if (status === undefined) return failureStatus('the connection to the node closed before the command ended');
+  if (status.status === 'Success') return exitStatus(0);
+  const causes = status.details?.causes;
+  const exitCode = Array.isArray(causes) ? Number(causes.find((cause) => cause?.reason === 'ExitCode')?.message) : 0;
+  return exitCode > 0 ? exitStatus(exitCode) : failureStatus(status.message ?? text);
 }

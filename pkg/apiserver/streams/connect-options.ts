@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { Target } from '../objects/target.ts';
 import { subresourceRow } from '../resources/served-resource.ts';
-import { isSet } from './pod-location.ts';
+import { queryBool } from '../contracts/request-info.ts';
 
 const switches = ['stdin', 'stdout', 'stderr', 'tty'];
 
@@ -20,7 +20,7 @@ export function connectOptions({
     .filter((text) => /^\d+$/.test(text))
     .map(Number);
   const container = query.get('container') ?? '';
-  const on = switches.filter((name) => isSet(query, name));
+  const on = switches.filter((name) => queryBool(query, name));
   return {
     kind,
     apiVersion: served.apiVersion,

@@ -121,8 +121,8 @@ async function client(socket: Duplex): Promise<SpdyClient> {
 }
 
 test.each([
-  ['exec', 'command=date&stdout=true', 'stdout', 'runs /exec/ns/p/c?output=1&error=1&command=date'],
-  ['attach', 'stdout=true', 'stdout', 'runs /attach/ns/p/c?output=1&error=1'],
+  ['exec', 'command=date&stdout=true', 'stdout', 'runs /exec/ns/p/c?output=1&command=date'],
+  ['attach', 'stdout=true', 'stdout', 'runs /attach/ns/p/c?output=1'],
   ['portforward', 'ports=80', 'data', 'hello'],
 ])('%s reaches a fake node', async (subresource, query, streamtype, expected) => {
   const [near, far] = connection();

@@ -3,9 +3,10 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { ApiError, notFound, resourceName } from '../contracts/api-error.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
+import { queryBool } from '../contracts/request-info.ts';
 import { dialText, type KubeletTransport } from './kubelet-transport.ts';
 import { logProtocol, sendLog } from './log-web-socket.ts';
-import { chooseContainer, isSet, logQuery } from './pod-location.ts';
+import { chooseContainer, logQuery } from './pod-location.ts';
 import { backendError, bodyText, copyBody } from './respond.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import type { OutgoingResponse } from '../contracts/outgoing.ts';
@@ -40,7 +41,7 @@ export class LogHandler implements ConnectHandler {
     const endpoint = await this.#transport.locate(pod.spec.nodeName as string);
     const path = `/containerLogs/${namespace}/${name}/${container}${kubeletQuery === '' ? '' : `?${kubeletQuery}`}`;
     const reply = await this.#transport
-      .send(endpoint, { method: 'GET', path, headers: {}, signal }, isSet(query, 'insecureSkipTLSVerifyBackend'))
+      .send(endpoint, { method: 'GET', path, headers: {}, signal }, queryBool(query, 'insecureSkipTLSVerifyBackend'))
       .catch((err: unknown) => {
         const url = `https://${endpoint.host}:${endpoint.port}${path}`;
         throw new ApiError(500, '', `Get "${url}": ${dialText(endpoint, err as Error)}`);

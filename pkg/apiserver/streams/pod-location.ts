@@ -3,6 +3,8 @@ import { DecodeError } from '../../api/decode/errors.ts';
 import { readTime } from '../../api/decode/scalars.ts';
 import { forbidden, invalid } from '../../api/field-errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { Streams } from '../../transport/streaming/remote-streams.ts';
+import { queryBool } from '../contracts/request-info.ts';
 import { badRequest, invalidObject } from '../contracts/api-error.ts';
 import { queryInt64 } from '../objects/request-options.ts';
 
@@ -29,27 +31,16 @@ export function assignedNode(pod: Pod): string {
   return pod.spec.nodeName as string;
 }
 
-/** Parses a boolean query parameter: only `0` and `false` mean false. */
-export function isSet(query: URLSearchParams, name: string, absent = false): boolean {
-  const value = query.get(name);
-  return value === null ? absent : value !== '0' && value.toLowerCase() !== 'false';
-}
-
-export interface ExecOptions {
-  readonly stdin: boolean;
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly tty: boolean;
+export interface ExecOptions extends Streams {
   readonly command: readonly string[];
 }
 
 export function commandOptions(query: URLSearchParams): ExecOptions {
-  const tty = isSet(query, 'tty');
   return {
-    stdin: isSet(query, 'stdin'),
-    stdout: isSet(query, 'stdout', true),
-    stderr: isSet(query, 'stderr', true) && !tty,
-    tty,
+    stdin: queryBool(query, 'stdin'),
+    stdout: queryBool(query, 'stdout'),
+    stderr: queryBool(query, 'stderr'),
+    tty: queryBool(query, 'tty'),
     command: query.getAll('command'),
   };
 }
@@ -83,7 +74,7 @@ export function logQuery(query: URLSearchParams, podName: string): string {
   const errors: FieldError[] = [];
   const out = new URLSearchParams();
   for (const name of ['follow', 'previous', 'timestamps']) {
-    if (isSet(query, name)) out.set(name, 'true');
+    if (queryBool(query, name)) out.set(name, 'true');
   }
   const check = (name: string, least: number, text: string): void => {
     const value = queryInt64(query, name);

@@ -1,11 +1,15 @@
 import type { IncomingMessage } from 'node:http';
+import type { WebSocket } from 'ws';
+import type { Upgraded } from '../contracts/outgoing.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { badRequest, notFound, resourceName } from '../contracts/api-error.ts';
+import { badRequest, internalError, notFound, resourceName } from '../contracts/api-error.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { failureMessage, spdyProtocol, translateCommand, translatedProtocols } from './command-translator.ts';
+import type { Clock } from '../../base/clock.ts';
+import { halfCloseProtocol } from '../../transport/streaming/remote-streams.ts';
+import { CommandTranslator, reportStartFailure } from './command-translator.ts';
 import { dialText, type KubeletEndpoint, type KubeletTransport } from './kubelet-transport.ts';
 import { assignedNode, chooseContainer, commandOptions, commandQuery, type ExecOptions } from './pod-location.ts';
 import {
@@ -16,7 +20,7 @@ import {
   type UpgradeResponse,
 } from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
-import { abortConnection } from '../../base/splice.ts';
+import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
@@ -26,7 +30,7 @@ const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io';
 /** Handles exec, attach and portforward: streams between a client and the kubelet of the pod's node. */
 export function podStreamHandlers(
   transport: KubeletTransport,
-  deps: Pick<ServerDeps, 'storage'>,
+  deps: Pick<ServerDeps, 'storage' | 'clock'>,
 ): readonly ConnectHandler[] {
   const handler = (subresource: string, connect: ConnectHandler['connect']): ConnectHandler => ({
     group: '',
@@ -42,7 +46,7 @@ export function podStreamHandlers(
       const container = chooseContainer(pod, request.query.get('container') ?? '');
       const endpoint = await transport.locate(assignedNode(pod));
       const path = `/${subresource}/${namespace}/${name}/${container}?${commandQuery(options)}`;
-      await runCommand(request, transport, endpoint, path, options);
+      await runCommand(request, transport, endpoint, path, options, deps.clock);
     });
   return [
     command('exec'),
@@ -81,28 +85,41 @@ async function runCommand(
   endpoint: KubeletEndpoint,
   path: string,
   options: ExecOptions,
+  clock: Clock,
 ): Promise<void> {
   const upgrade = needUpgrade(request);
   const incoming = request.request as IncomingMessage;
-  const offered = offeredProtocols(incoming);
-  const protocol = isWebSocket(incoming) ? translatedProtocols.find((name) => offered.includes(name)) : undefined;
-  if (protocol === undefined) {
+  if (!isWebSocket(incoming) || !offeredProtocols(incoming).includes(halfCloseProtocol)) {
     await passThrough(request, transport, endpoint, path, upgrade);
     return;
   }
-  const client = await acceptWebSocket(incoming, upgrade.socket, upgrade.head, protocol);
-  try {
-    const response = await spdyUpgrade(request, transport, endpoint, path, spdyProtocol);
-    if (response.kind === 'upgraded') {
-      await translateCommand(client, response, options);
-      return;
-    }
-    client.send(failureMessage(`error sending request: unable to upgrade connection: ${response.body.trim()}`));
-  } catch (err) {
-    client.send(failureMessage(errorMessage(err)));
+  // The node is connected first, so that a client cannot send its input and leave while the input has nowhere to go.
+  const response = await spdyUpgrade(request, transport, endpoint, path, 'v4.channel.k8s.io').catch(errorMessage);
+  if (typeof response === 'string' || response.kind === 'refused') {
+    const reason = typeof response === 'string' ? response : `unable to upgrade connection: ${response.body.trim()}`;
+    const client = await acceptWebSocket(incoming, upgrade.socket, upgrade.head, halfCloseProtocol);
+    reportStartFailure(client, options, reason);
+    return;
   }
-  client.resume();
-  client.close(1000);
+  const client = await acceptClient(incoming, upgrade, halfCloseProtocol, response);
+  await new CommandTranslator(client, response, options, clock).closed;
+}
+
+/** Completes the client's handshake. If either side has failed meanwhile, this closes the other and throws. */
+async function acceptClient(
+  incoming: IncomingMessage,
+  { socket, head }: Upgrade,
+  protocol: string,
+  backend: Upgraded,
+): Promise<WebSocket> {
+  backend.socket.on('error', () => undefined);
+  const client = await acceptWebSocket(incoming, socket, head, protocol).catch((err: unknown) => {
+    backend.socket.destroy();
+    throw badRequest(errorMessage(err));
+  });
+  if (!backend.socket.destroyed) return client;
+  client.terminate();
+  throw internalError('the connection to the node closed');
 }
 
 function spdyUpgrade(
@@ -160,19 +177,19 @@ async function forwardPorts(
     writeErrorResponse(upgrade.socket, response);
     return;
   }
-  const client = await acceptWebSocket(incoming, upgrade.socket, upgrade.head, tunnelProtocol);
+  const client = await acceptClient(incoming, upgrade, tunnelProtocol, response);
   const { socket, head } = response;
+  readBeforeWriteErrors(socket);
   const sender = new WebSocketSender(client, socket);
   await new Promise<void>((resolve) => {
     client.on('message', (message) => {
-      if (!socket.write(messageBuffer(message))) client.pause();
+      if (socket.writable && !socket.write(messageBuffer(message))) client.pause();
     });
-    client.on('close', () => abortConnection(socket));
-    client.on('error', () => socket.destroy());
+    client.on('close', () => closeAfterWriting(socket));
+    client.on('error', () => undefined);
     socket.on('drain', () => client.resume());
     socket.on('data', (chunk: Buffer) => sender.send(chunk));
     socket.on('end', () => socket.end());
-    socket.on('error', () => undefined);
     socket.on('close', () => {
       sender.end();
       resolve();

@@ -264,12 +264,16 @@ describe('remote commands over WebSocket', () => {
   });
 
   test('an error of the kubelet is sent on the error channel', async () => {
-    const { channels } = await collect(open('/pods/p/attach?stdout=true', 'v4.channel.k8s.io'));
+    const { channels } = await collect(open('/pods/p/attach?stdout=true', 'v5.channel.k8s.io'));
     expect(JSON.parse(channels[3] ?? '')).toMatchObject({
       status: 'Failure',
       code: 500,
-      message: 'Internal error occurred: error sending request: unable to upgrade connection: container not found (c)',
+      message: 'Internal error occurred: unable to upgrade connection: container not found (c)',
     });
+  });
+
+  test('before version 5, an error of the kubelet fails the handshake', async () => {
+    await expect(collect(open('/pods/p/attach?stdout=true', 'v4.channel.k8s.io'))).rejects.toThrow('404');
   });
 
   test('a pod without node fails the handshake, so that clients try SPDY and read the error', async () => {

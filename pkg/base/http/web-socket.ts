@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { compacted } from '../memory/byte-collector.ts';
+import { readBeforeWriteErrors } from '../splice.ts';
 
 const messageBytesMax = 32 * 1024 * 1024;
 /** The library keeps each part of an unfinished message as it arrived. A fragment can hold a network buffer of 64 KiB. */
@@ -15,6 +16,12 @@ export function offeredProtocols(request: IncomingMessage): readonly string[] {
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
+}
+
+/** Returns the first offered subprotocol that is supported, or '' for a client that offers none. */
+export function preferredProtocol(request: IncomingMessage, supported: readonly string[]): string | undefined {
+  const offered = offeredProtocols(request);
+  return offered.length === 0 ? '' : offered.find((name) => supported.includes(name));
 }
 
 export function isWebSocket(request: IncomingMessage): boolean {
@@ -39,6 +46,9 @@ export async function acceptWebSocket(
   // header is hidden from it, and the response header is added here.
   delete request.headers['sec-websocket-protocol'];
   if (protocol !== '') server.on('headers', (headers) => headers.push(`Sec-WebSocket-Protocol: ${protocol}`));
+  // The library would drop such a connection without calling back.
+  if (!socket.readable || !socket.writable) throw new Error('the client left before the WebSocket handshake');
+  readBeforeWriteErrors(socket);
   return new Promise((resolve, reject) => {
     server.once('wsClientError', (err, clientSocket) => {
       clientSocket.end('HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n');

@@ -48,7 +48,7 @@ import type {
   VersionResponse,
 } from '../../generated/grpc/cri.ts';
 import type { Runtime } from './runtime.ts';
-import type { Streams } from '../../transport/spdy/remote-streams.ts';
+import type { Streams } from '../../transport/streaming/remote-streams.ts';
 import { runtimeError } from './runtime-error.ts';
 
 const criVersion = '0.1.0';

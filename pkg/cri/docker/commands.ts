@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 import { sleep, type Clock } from '../../base/clock.ts';
 import type { ExecSyncRequest, ExecSyncResponse } from '../../generated/grpc/cri.ts';
-import type { Streams } from '../../transport/spdy/remote-streams.ts';
+import type { Streams } from '../../transport/streaming/remote-streams.ts';
 import { OutputReader, type OutputFrame } from './frames.ts';
 import { RuntimeError, runtimeError } from './runtime-error.ts';
 
@@ -39,7 +39,8 @@ export class Commands {
       const exec = await this.#docker.getContainer(containerId).exec({
         Cmd: [...command],
         AttachStdin: streams.stdin,
-        AttachStdout: streams.stdout,
+        // Without an output stream, the engine would close the connection before the command exits.
+        AttachStdout: true,
         AttachStderr: streams.stderr && !streams.tty,
         Tty: streams.tty,
         DetachKeys: detachKeys,

@@ -1,5 +1,5 @@
 import type { Duplex, Writable } from 'node:stream';
-import { readBeforeWriteErrors } from '../../base/splice.ts';
+import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
 import {
   encodeData,
   encodeGoAway,
@@ -87,9 +87,9 @@ export class SpdyClient {
 
   /** Sends GOAWAY and closes the connection. */
   close(): void {
-    if (this.#socket.writableEnded) return;
+    if (!this.#socket.writable) return;
     this.#socket.write(encodeGoAway(0));
-    this.#socket.end(() => this.#socket.destroy());
+    closeAfterWriting(this.#socket);
   }
 
   onDrain(resume: () => void): void {

@@ -8,7 +8,7 @@ const unsentMax = 2000;
 export function limitedReplies(socket: Duplex): (frame: Buffer) => void {
   let unsent = 0;
   return (frame) => {
-    if (socket.writableEnded) return;
+    if (!socket.writable) return;
     if (socket.writableNeedDrain && unsent >= unsentMax) socket.destroy(new SpdyError('too many unread replies'));
     unsent++;
     socket.write(frame, () => unsent--);

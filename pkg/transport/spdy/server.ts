@@ -1,5 +1,6 @@
 import { Duplex } from 'node:stream';
 import { ByteCollector } from '../../base/memory/byte-collector.ts';
+import { closeAfterReading, readBeforeWriteErrors } from '../../base/splice.ts';
 import {
   cancelledStatus,
   encodeData,
@@ -32,8 +33,8 @@ interface Incoming {
 
 /**
  * The server side of a SPDY/3.1 connection that has already been upgraded. Each stream is a Duplex whose ends close
- * separately. When the connection closes, `closed` resolves, writes fail, and each stream that the peer has not ended
- * is destroyed.
+ * separately. When the connection closes, each stream ends after the data that has arrived, further output is
+ * discarded, and `closed` resolves.
  */
 export class SpdyServer {
   readonly closed: Promise<void>;
@@ -48,21 +49,20 @@ export class SpdyServer {
   #work: Promise<void> = Promise.resolve();
   /** The socket is paused while this has full streams, or frames that are not processed yet. */
   readonly #blockers = new Set<Incoming | readonly SpdyFrame[]>();
+  /** Whether the peer has violated the protocol. Its remaining frames are then ignored. */
+  #isBroken = false;
 
   constructor(socket: Duplex, head: Buffer, onStream: (stream: Duplex, headers: ReadonlyMap<string, string>) => void) {
     this.#socket = socket;
     this.#reply = limitedReplies(socket);
     this.#onStream = onStream;
     this.closed = new Promise((resolve) => {
-      socket.on('close', () => {
-        for (const { stream, ended } of this.#streams.values()) {
-          if (!ended) stream.destroy();
-        }
-        this.#headers.close();
-        resolve();
-      });
+      socket.on('close', () => resolve(this.#closeStreams()));
     });
-    socket.on('error', () => undefined);
+    readBeforeWriteErrors(socket);
+    socket.on('error', (err) => {
+      if (err instanceof SpdyError) this.#isBroken = true;
+    });
     socket.on('end', () => socket.end());
     socket.on('data', (chunk: Buffer) => this.#read(chunk));
     if (head.length > 0) this.#read(head);
@@ -73,31 +73,52 @@ export class SpdyServer {
     if (!this.#socket.writableEnded) this.#socket.end();
   }
 
+  async #closeStreams(): Promise<void> {
+    // A socket that was reset while it was paused still holds data.
+    this.#socket.removeAllListeners('data');
+    for (let chunk: unknown = this.#socket.read(); Buffer.isBuffer(chunk); chunk = this.#socket.read()) {
+      this.#read(chunk);
+    }
+    await this.#work;
+    for (const incoming of this.#streams.values()) {
+      if (this.#isBroken) {
+        incoming.stream.destroy();
+      } else {
+        this.#end(incoming);
+        closeAfterReading(incoming.stream);
+      }
+    }
+    this.#headers.close();
+  }
+
+  #break(err: unknown): void {
+    this.#isBroken = true;
+    this.#socket.destroy(err as Error);
+  }
+
   #read(chunk: Buffer): void {
     let frames: readonly SpdyFrame[];
     try {
       frames = this.#reader.read(chunk);
     } catch (err) {
-      this.#socket.destroy(err as Error);
+      this.#break(err);
       return;
     }
     if (frames.length === 0) return;
     this.#block(frames);
     this.#work = this.#work
       .then(async () => {
-        for (const frame of frames) if (!this.#socket.destroyed) await this.#take(frame);
+        for (const frame of frames) if (!this.#isBroken) await this.#take(frame);
         this.#unblock(frames);
       })
-      .catch((err: unknown) => {
-        this.#socket.destroy(err as Error);
-      });
+      .catch((err: unknown) => this.#break(err));
   }
 
   async #take(frame: SpdyFrame): Promise<void> {
     switch (frame.type) {
       case 'syn-stream': {
         const headers = await this.#headers.read(frame.headerBlock);
-        if (this.#socket.destroyed) return;
+        if (this.#isBroken) return;
         if (this.#streams.has(frame.stream)) throw new SpdyError(`stream ${frame.stream} is already open`);
         if (this.#streams.size >= streamsMax) this.#reply(encodeRstStream(frame.stream, rejected));
         else this.#open(frame.stream, headers, frame.fin);
@@ -112,9 +133,13 @@ export class SpdyServer {
         if (frame.fin) this.#end(incoming);
         return;
       }
-      case 'rst-stream':
-        this.#streams.get(frame.stream)?.stream.destroy();
+      case 'rst-stream': {
+        const incoming = this.#streams.get(frame.stream);
+        // A peer that has ended its data abandons only the response.
+        if (incoming?.ended === true) closeAfterReading(incoming.stream);
+        else incoming?.stream.destroy();
         return;
+      }
       case 'ping':
         if (frame.id % 2 === 1) this.#reply(encodePing(frame.id));
         return;
@@ -148,9 +173,10 @@ export class SpdyServer {
   }
 
   #open(id: number, headers: ReadonlyMap<string, string>, fin: boolean): void {
-    const send = (bytes: Buffer, done: (err?: Error | null) => void): void => {
-      if (this.#socket.destroyed || this.#socket.writableEnded) done(new SpdyError('the connection has closed'));
-      else this.#socket.write(bytes, done);
+    // A failed write would destroy the stream together with its unread input.
+    const send = (bytes: Buffer, done: () => void): void => {
+      if (this.#socket.writable) this.#socket.write(bytes, () => done());
+      else done();
     };
     const stream = new Duplex({
       allowHalfOpen: true,

@@ -7,7 +7,6 @@ import { put, testDeps, user } from '../../../pkg/apiserver/authentication/testd
 import type { ConnectRequest } from '../../../pkg/apiserver/contracts/handlers.ts';
 import { WatchedFiles } from '../../../pkg/apiserver/files/watched-files.ts';
 import { streamHandlers } from '../../../pkg/apiserver/streams/stream-handlers.ts';
-import { writeSwitchingProtocols } from '../../../pkg/apiserver/streams/upgrade.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { listen } from '../../../pkg/base/http/listen.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
@@ -17,7 +16,7 @@ import { forward } from '../../../pkg/cri/docker/streaming/port-forward.ts';
 import { StreamingServer } from '../../../pkg/cri/docker/streaming/streaming-server.ts';
 import { passThrough } from '../../../pkg/kubelet/server/streaming-proxy.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
-import { SpdyServer } from '../../../pkg/transport/spdy/server.ts';
+import { acceptPorts } from '../../../pkg/transport/streaming/accept-ports.ts';
 
 export const loopback = '127.0.0.1';
 
@@ -159,14 +158,14 @@ export class NodeRig {
     this.#kubelet.on('request', (_, response) => this.log(response));
     this.#kubelet.on('upgrade', (request, socket, head) => {
       const { pathname, searchParams } = new URL(request.url ?? '', 'https://kubelet');
-      const url = pathname.startsWith('/portForward/') ? portsUrl : this.#commandUrl(searchParams);
+      const url = pathname.startsWith('/portForward/') ? `${portsUrl}?${searchParams}` : this.#commandUrl(searchParams);
       void passThrough(request, socket, head, new URL(url));
     });
     return this.serve(this.#kubelet);
   }
 
   #commandUrl(query: URLSearchParams): string {
-    const streams = { stdin: query.has('input'), stdout: true, stderr: true, tty: false };
+    const streams = { stdin: query.has('input'), stdout: query.has('output'), stderr: query.has('error'), tty: false };
     const begin = (): Promise<Session> => {
       const [socket, engine] = duplexPair();
       socket.on('close', () => engine.destroy());
@@ -179,7 +178,7 @@ export class NodeRig {
 }
 
 /** Forwards ports as cri-docker does, but without entering a network namespace, which needs root. */
-function forwardPorts(_: IncomingMessage, socket: Duplex, head: Buffer): void {
+function forwardPorts(request: IncomingMessage, socket: Duplex, head: Buffer): void {
   const dialer = {
     connect: async (port: number): Promise<Socket> => {
       const target = connect({ host: loopback, port, allowHalfOpen: true });
@@ -187,10 +186,6 @@ function forwardPorts(_: IncomingMessage, socket: Duplex, head: Buffer): void {
       return target;
     },
   };
-  writeSwitchingProtocols(socket, ['Connection', 'Upgrade', 'Upgrade', 'SPDY/3.1']);
-  let errorStream: Duplex | undefined;
-  new SpdyServer(socket, head, (stream, headers) => {
-    if (headers.get('streamtype') === 'error') errorStream = stream;
-    else if (errorStream !== undefined) void forward(dialer, Number(headers.get('port')), stream, errorStream);
-  });
+  const ports = new URL(request.url ?? '', 'http://runtime').searchParams.getAll('port').map(Number);
+  void acceptPorts({ request, socket, head }, ports, (port, data, error) => forward(dialer, port, data, error));
 }

@@ -4,9 +4,8 @@ import { connect, createServer, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
 import { freePort } from '../../../base/testing/free-ports.ts';
-import { acceptWebSocket } from '../../../base/http/web-socket.ts';
+import { acceptPorts } from '../../../transport/streaming/accept-ports.ts';
 import { forward } from './port-forward.ts';
-import { forwardWebSocketPorts, webSocketPortProtocols } from './web-socket-ports.ts';
 
 interface ClientStream {
   readonly stream: Duplex;
@@ -63,9 +62,7 @@ test('a WebSocket forwards several ports: each stream starts with its port, and 
   const closedPort = await freePort();
   const front = createHttpServer();
   front.on('upgrade', (request, socket: Duplex, head) => {
-    void acceptWebSocket(request, socket, head, webSocketPortProtocols[0] ?? '').then((client) =>
-      forwardWebSocketPorts(client, [port, closedPort], dialer),
-    );
+    void acceptPorts({ request, socket, head }, [port, closedPort], (...connection) => forward(dialer, ...connection));
   });
   await once(front.listen(0, '127.0.0.1'), 'listening');
   const address = front.address() as { readonly port: number };

@@ -1,42 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../../base/errors.ts';
 import { splice } from '../../../base/splice.ts';
-import { SpdyServer } from '../../../transport/spdy/server.ts';
-import { NamespaceDialer } from './namespace-dialer.ts';
-
-export const portForwardProtocol = 'portforward.k8s.io';
-
-interface Pair {
-  data?: Duplex;
-  error?: Duplex;
-}
-
-/**
- * Forwards connections to one pod. For each connection the client opens a data stream and an error stream with the same
- * request ID.
- */
-export async function forwardPorts(socket: Duplex, head: Buffer, namespace: string): Promise<void> {
-  const dialer = new NamespaceDialer(namespace);
-  const pairs = new Map<string, Pair>();
-  const server = new SpdyServer(socket, head, (stream, headers) => {
-    const port = Number(headers.get('port'));
-    const id = headers.get('requestid') ?? String(port);
-    const type = headers.get('streamtype');
-    if (!(port > 0 && port < 65_536) || (type !== 'data' && type !== 'error')) {
-      stream.destroy();
-      return;
-    }
-    const pair = pairs.get(id) ?? {};
-    pair[type] = stream;
-    pairs.set(id, pair);
-    const { data, error } = pair;
-    if (data === undefined || error === undefined) return;
-    pairs.delete(id);
-    void forward(dialer, port, data, error);
-  });
-  await server.closed;
-  dialer.close();
-}
+import type { NamespaceDialer } from './namespace-dialer.ts';
 
 /** Forwards one connection. Both streams close once it has ended. */
 export async function forward(

@@ -14,7 +14,7 @@ import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
 import { settingsFrom } from '../../../../pkg/kubelet/settings/config.ts';
 import { KubeletServer, type ServerView } from '../../../../pkg/kubelet/server/kubelet-server.ts';
 import { RequestAuth } from '../../../../pkg/kubelet/server/request-auth.ts';
-import type { Streams } from '../../../../pkg/transport/spdy/remote-streams.ts';
+import type { Streams } from '../../../../pkg/transport/streaming/remote-streams.ts';
 import type { Credentials } from '../../../support/control-plane/credentials.ts';
 import type { WireClient } from '../../../upstream/contract/wire-client.ts';
 

@@ -1,0 +1,34 @@
+/** The query of a kubelet's exec, attach and port-forward requests. The errors are upstream's. */
+import type { Streams } from './remote-streams.ts';
+
+export class StreamQueryError extends Error {}
+
+export function requestedStreams(query: URLSearchParams): Streams {
+  const isOn = (...names: readonly string[]): boolean =>
+    names.some((name) => query.get(name) === '1' || query.get(name) === 'true');
+  const tty = isOn('tty');
+  const stdin = isOn('input', 'stdin');
+  const stdout = isOn('output', 'stdout');
+  const stderr = isOn('error', 'stderr') && !tty;
+  if (!stdin && !stdout && !stderr) throw new StreamQueryError('you must specify at least 1 of stdin, stdout, stderr');
+  return { stdin, stdout, stderr, tty };
+}
+
+/** Only a WebSocket request names its ports in the query. */
+export function requestedPorts(query: URLSearchParams): readonly number[] {
+  const lists = query.getAll('port');
+  if (lists.length === 0) throw new StreamQueryError('query parameter "port" is required');
+  if (lists.includes('')) throw new StreamQueryError('query parameter "port" cannot be empty');
+  return lists.flatMap((list) => list.split(',').map((text) => parsePort(text, list)));
+}
+
+function parsePort(text: string, list: string): number {
+  const port = Number(text);
+  const isDecimal = /^\d+$/.test(text);
+  if (!isDecimal || port > 65_535) {
+    const reason = isDecimal ? 'value out of range' : 'invalid syntax';
+    throw new StreamQueryError(`unable to parse "${list}" as a port: strconv.ParseUint: parsing "${text}": ${reason}`);
+  }
+  if (port === 0) throw new StreamQueryError(`port "${list}" must be > 0`);
+  return port;
+}
