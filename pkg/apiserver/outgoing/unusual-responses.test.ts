@@ -40,6 +40,7 @@ async function exchange(response: string): Promise<readonly object[]> {
 
 const ok = 'HTTP/1.1 200 OK\r\n';
 const sized = 'Content-Length: 5\r\n\r\nhello';
+const chunks = `${ok}Transfer-Encoding: chunked\r\n\r\n`;
 const length = { 'content-length': '5' };
 const chunked = { 'transfer-encoding': 'chunked' };
 
@@ -52,6 +53,8 @@ test.each([
   ['a repeated length', `${ok}Content-Length: 5\r\n${sized}`, length],
   ['a length and chunks', `${ok}Content-Length: 1\nTransfer-Encoding: chunked\n\n5\r\nhello\r\n0\r\n\r\n`, chunked],
   ['a space after a chunk size', `${ok}Transfer-Encoding: chunked\r\n\r\n5 \r\nhello\r\n0\r\n\r\n`, chunked],
+  ['any text as a chunk extension', `${chunks}5; a = "b\r\nhello\r\n0;\r\n\r\n`, chunked],
+  ['a folded trailer', `${chunks}2\r\nhe\r\n03\r\nllo\r\n0\r\nA: b\r\n c\r\n\r\n`, chunked],
   ['an encoding in HTTP/1.0', 'HTTP/1.0 200 OK\nTransfer-Encoding: chunked\n\nhello', {}],
 ])('a response with %s is accepted', async (_, response, headers) => {
   const expected = { headers, body: 'hello' };
@@ -61,10 +64,23 @@ test.each([
 test.each([
   ['malformed HTTP response', 'SSH-2.0\r\n'],
   ['bad Content-Length', `${ok}Content-Length: 6\r\n${sized}`],
+  ['bad Content-Length', `${ok}Content-Length: 9223372036854775808\r\n\r\n`],
   ['unsupported transfer encoding', `${ok}Transfer-Encoding: gzip\r\n${sized}`],
   ['malformed MIME header line', `${ok}A: b\rC: d\r\n${sized}`],
   ['headers exceeded', `${ok}A: ${'b'.repeat(2 ** 20)}`],
   ['socket hang up', 'HTTP/1.0 200 OK\n'],
 ])('a response is rejected: %s', async (message, response) => {
   await expect(exchange(response)).rejects.toThrow(message);
+});
+
+test.each([
+  ['no line ending after a chunk', '5\r\nhello0\r\n\r\n'],
+  ['a bare newline after a chunk', '5\r\nhello\n0\r\n\r\n'],
+  ['a bare newline after a size', '5\nhello\r\n0\r\n\r\n'],
+  ['a space before an extension', '5 ;a\r\nhello\r\n0\r\n\r\n'],
+  ['a size of 17 digits', '00000000000000005\r\nhello\r\n0\r\n\r\n'],
+  ['an endless extension', `5;${'a'.repeat(5000)}`],
+  ['a malformed trailer', '5\r\nhello\r\n0\r\nno colon\r\n\r\n'],
+])('a body with %s is aborted', async (_, body) => {
+  await expect(exchange(chunks + body)).rejects.toThrow('aborted');
 });

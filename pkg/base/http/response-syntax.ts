@@ -16,6 +16,8 @@ export interface StatusLine {
 /** The server sent something other than an HTTP/1 status line, or nothing. */
 export class NotHttp1Error extends Error {}
 
+export const chunkLineBytesMax = 4096;
+
 const quoted = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 export function parseStatusLine(line: string): StatusLine {
@@ -38,6 +40,21 @@ export function parseHeaderName(line: string, isFirst: boolean): string | undefi
   return name;
 }
 
+/** Returns the size in the line that starts a chunk, which includes its line ending. Throws if it is malformed. */
+export function parseChunkSize(line: string): number {
+  if (line.length > chunkLineBytesMax) throw new Error('header line too long');
+  if (!line.endsWith('\n')) throw new Error('unexpected EOF');
+  if (!line.includes('\r')) throw new Error('chunked line ends with bare LF');
+  const size = /^([\da-f]{1,16})(?:[ \t]*|;.*)\r\n$/i.exec(line)?.[1];
+  if (size === undefined) throw new Error('invalid byte in chunk length');
+  return Number.parseInt(size, 16);
+}
+
+function isContentLength(text: string): boolean {
+  const digits = /^0*(\d{1,19})$/.exec(text)?.[1];
+  return digits !== undefined && BigInt(digits) < 2n ** 63n;
+}
+
 /** Returns Infinity if the body ends when the connection closes. Throws if the headers are ambiguous. */
 export function declaredBodyLength(version: string, headers: HeaderValues): number | 'chunked' {
   const values = (name: string): readonly string[] => (headers.get(name) ?? []).map((value) => value.trim());
@@ -46,7 +63,7 @@ export function declaredBodyLength(version: string, headers: HeaderValues): numb
     throw new Error(`unsupported transfer encoding: ${quoted(encodings.join())}`);
   }
   const lengths = [...new Set(values('content-length'))];
-  if (lengths.length > 0 && !/^\d+$/.test(lengths.join())) {
+  if (lengths.length > 0 && !isContentLength(lengths.join())) {
     throw new Error(`bad Content-Length ${quoted(lengths.join())}`);
   }
   return encodings.length > 0 ? 'chunked' : Number(lengths[0] ?? Infinity);

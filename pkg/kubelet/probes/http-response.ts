@@ -1,8 +1,10 @@
 import type { Readable } from 'node:stream';
 import {
+  chunkLineBytesMax,
   declaredBodyLength,
   isInterimStatus,
   NotHttp1Error,
+  parseChunkSize,
   parseHeaderName,
   parseStatusLine,
   type HeaderValues,
@@ -19,7 +21,6 @@ export interface ProbeResponse {
 export const bodyBytesMax = 10 * 1024;
 /** The limit of Go's transport, for all header sections of one response together. */
 const headerBytesMax = 10 * 2 ** 20;
-const chunkLineBytesMax = 4096;
 /** Other headers are checked and dropped. */
 const usedHeaders = new Set(['content-length', 'location', 'transfer-encoding']);
 
@@ -124,12 +125,9 @@ async function readBytes(reader: ByteReader, length: number, bytesMax = bodyByte
 async function readChunks(reader: ByteReader): Promise<string> {
   let body = '';
   for (;;) {
-    const line = await reader.line(chunkLineBytesMax);
-    if (line === '') throw new Error('unexpected EOF');
-    const size = /^([\da-f]{1,16})[ \t]*(?:;.*)?\r?\n$/i.exec(line)?.[1];
-    if (size === undefined) throw new Error('invalid byte in chunk length');
-    if (Number.parseInt(size, 16) === 0) return body;
-    body += await readBytes(reader, Number.parseInt(size, 16), bodyBytesMax - body.length);
+    const size = parseChunkSize(await reader.line(chunkLineBytesMax));
+    if (size === 0) return body;
+    body += await readBytes(reader, size, bodyBytesMax - body.length);
     if (body.length === bodyBytesMax) return body;
     if ((await reader.bytes(2)) !== '\r\n') throw new Error('malformed chunked encoding');
   }
