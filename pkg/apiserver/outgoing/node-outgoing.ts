@@ -9,6 +9,7 @@ import {
 import { request as requestTls, type Agent, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
+import { errorCode } from '../../base/errors.ts';
 import { tolerantRequest } from '../../base/http/tolerant-request.ts';
 import { verifyingAgent } from '../../pki/verify-peer.ts';
 import type {
@@ -20,13 +21,16 @@ import type {
   TlsIdentity,
   Upgraded,
 } from '../contracts/outgoing.ts';
+import { isRepeatable, withKnownBody } from './request-body.ts';
 import { systemCas } from './system-cas.ts';
 
 const idleMs = 90_000;
+const closedCodes = ['ECONNRESET', 'EPIPE'];
 
 interface Agents {
   readonly plain: PlainAgent;
   readonly secure: Agent;
+  isClosed: boolean;
 }
 
 /** Sends requests over the network. */
@@ -40,10 +44,11 @@ export function nodeOutgoing(): Outgoing {
 
 function keepAlive(perServerMax = Infinity): KeptConnections {
   const options = { keepAlive: true, scheduling: 'lifo', timeout: idleMs, maxSockets: perServerMax } as const;
-  const agents: Agents = { plain: new PlainAgent(options), secure: verifyingAgent(options) };
+  const agents: Agents = { plain: new PlainAgent(options), secure: verifyingAgent(options), isClosed: false };
   return {
     ...senderOn(agents),
     close: () => {
+      agents.isClosed = true;
       agents.plain.destroy();
       agents.secure.destroy();
     },
@@ -52,18 +57,7 @@ function keepAlive(perServerMax = Infinity): KeptConnections {
 
 function senderOn(agents: Agents | undefined): Sender {
   return {
-    send: (request) =>
-      new Promise<OutgoingResponse>((resolve, reject) => {
-        const sent = begin(request, agents);
-        sent.once('response', (message) => resolve(responseOf(message)));
-        sent.on('error', reject);
-        // Node.js reports neither a response nor an error for an unrequested 101 status.
-        sent.once('upgrade', (_, socket) => {
-          socket.destroy();
-          reject(new Error('the server switched protocols without an upgrade request'));
-        });
-        sendBody(request.body, sent);
-      }),
+    send: async (request) => send(await withKnownBody(request), agents),
     upgrade: (request) =>
       new Promise<OutgoingResponse | Upgraded>((resolve, reject) => {
         const sent = begin(request, undefined);
@@ -73,6 +67,34 @@ function senderOn(agents: Agents | undefined): Sender {
         sendBody(request.body, sent);
       }),
   };
+}
+
+/**
+ * A server may close an idle connection just as it is reused. As Go's client does, this then repeats a request that is
+ * safe to repeat. Each failure removes a connection from the pool, so the attempts end on a new one.
+ */
+function send(request: OutgoingRequest, agents: Agents | undefined): Promise<OutgoingResponse> {
+  return new Promise((resolve, reject) => {
+    const sent = begin(request, agents);
+    let isUnanswered = (): boolean => false;
+    sent.once('socket', (socket) => {
+      const earlierBytes = socket.bytesRead;
+      isUnanswered = () => socket.bytesRead === earlierBytes;
+    });
+    sent.once('response', (message) => resolve(responseOf(message)));
+    sent.on('error', () => undefined);
+    sent.once('error', (err) => {
+      const isStale = sent.reusedSocket && isUnanswered() && closedCodes.includes(errorCode(err) ?? '');
+      if (isStale && agents?.isClosed === false && isRepeatable(request)) resolve(send(request, agents));
+      else reject(err);
+    });
+    // Node.js reports neither a response nor an error for an unrequested 101 status.
+    sent.once('upgrade', (_, socket) => {
+      socket.destroy();
+      reject(new Error('the server switched protocols without an upgrade request'));
+    });
+    sendBody(request.body, sent);
+  });
 }
 
 function begin({ tls, host, port, method, path, headers, signal }: OutgoingRequest, agents?: Agents): ClientRequest {

@@ -26,8 +26,6 @@ export async function startMetricsServer(plane: Plane, credentials: Credentials)
     response.writeHead(body === undefined ? 404 : 200, { 'content-type': 'application/json' });
     response.end(JSON.stringify(body ?? {}));
   });
-  // A connection that closes just as an API server reuses it would fail the call.
-  server.keepAliveTimeout = 0;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const service = { namespace: 'kube-system', name: 'metrics', port: (server.address() as AddressInfo).port };
   await plane.mustSend(
