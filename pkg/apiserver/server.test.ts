@@ -463,7 +463,8 @@ test("error responses match the recorded server's exactly", async () => {
       { headers, ...(sent.body === undefined || sent.body === null ? {} : { body: sent.body }) },
       !anonymous,
     );
-    const recorded = typeof response.body === 'string' ? undefined : response.body.message;
+    // Unlike a release, the recorded server names the directory in which it was built.
+    const recorded = typeof response.body === 'string' ? undefined : response.body.message?.replace('"k136/', '"');
     // The recordings are of 1.36, and 1.37 changed this message.
     const expected = /^(json|merge)-patch-invalid-json$/.test(name) ? 'invalid JSON patch' : recorded;
     const message = reply.body['message'] as string | undefined;

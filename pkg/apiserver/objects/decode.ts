@@ -30,7 +30,7 @@ export interface ExpectedKind {
 }
 
 const accepted = ['application/json', 'application/yaml', 'application/vnd.kubernetes.protobuf'];
-const scheme = 'k136/pkg/api/legacyscheme/scheme.go:30';
+const scheme = 'pkg/api/legacyscheme/scheme.go:30';
 
 /**
  * Reads the body and decodes it as `expected`; throws 413, 415 and 400 with upstream's messages. Unknown and repeated

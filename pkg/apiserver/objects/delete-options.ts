@@ -62,7 +62,7 @@ function checkKind(value: unknown): void {
   const { group, version } = splitApiVersion(typeof apiVersion === 'string' ? apiVersion : 'v1');
   if (kind.endsWith('DeleteOptions') && isRegistered(group, version, kind, undefined)) return;
   throw badRequest(
-    `no kind "${kind}" is registered for version "${typeof apiVersion === 'string' ? apiVersion : 'v1'}" in scheme "k136/pkg/api/legacyscheme/scheme.go:30"`,
+    `no kind "${kind}" is registered for version "${typeof apiVersion === 'string' ? apiVersion : 'v1'}" in scheme "pkg/api/legacyscheme/scheme.go:30"`,
   );
 }
 
