@@ -43,6 +43,9 @@ test.each([
   ['kindest/node:v1.9.1', kubernetesVersions[0], 1],
   ['kindest/node:v1.99.0', kubernetesVersions.at(-1), 1],
   ['localhost:5001/my-node:v1.37.0-gpu', '1.37', 1],
+  ['kindest/node@sha256:452d707d4862f52530247495d180205e029056831160e22870e37e3f6c1ac31f', '1.35', 0],
+  ['kindest/node@sha256:6110314339b3b44d10da7d27881849a87e092124afab5956f2e10ecdb463b025', kubernetesVersions[0], 1],
+  ['kindest/node@sha256:00', undefined, 1],
   ['kindest/node:latest', undefined, 1],
 ])('the image %s selects Kubernetes %s, in a file or with --image', (image, version, warningCount) => {
   for (const { spec, warnings } of [kind(`nodes: [{image: "${image}"}]`), kind('nodes: [{image: other}]', image)])

@@ -19,6 +19,7 @@ import { applyContainerdPatches } from './kind-registries.ts';
 import { Translation, type KindNode } from './kind-translation.ts';
 import { withoutObsoleteGates } from './obsolete-gates.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
+import { imageMinorVersion } from './kind-image-version.ts';
 
 /** Like Docker, Coxswain creates a missing directory. It does not create what looks like a file, or is the system's. */
 const isNewDirectory = (file: string): boolean =>
@@ -144,18 +145,19 @@ function nodesOf(cluster: Fields): readonly KindNode[] {
   return [...controls, ...workers].map((fields, index) => ({ name: specs[index]?.name ?? '', fields }));
 }
 
-/** Returns the supported version that is closest to the tag of a node image, such as kindest/node:v1.37.0. */
+/** Returns the supported version that is closest to that of a node image, such as kindest/node:v1.37.0. */
 function versionOfImage(image: string, source: string, result: Translation): KubernetesVersion | undefined {
-  const minor = /:v?1\.(\d+)[^/:@]*(@|$)/.exec(image)?.[1];
+  const minor = imageMinorVersion(image);
   const distance = (version: string): number => Math.abs(Number(version.split('.')[1]) - Number(minor));
   const [closest] = minor === undefined ? [] : kubernetesVersions.toSorted((a, b) => distance(a) - distance(b));
   if (closest === undefined)
     result.warnings.push(
-      `${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version`,
+      `${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version; ` +
+        'to select one, use a tag such as kindest/node:v1.36.1, which a digest may follow',
     );
   else if (distance(closest) > 0)
     result.warnings.push(`${source}: Kubernetes 1.${minor} is not supported, so the cluster runs ${closest}`);
-  else if (!/(^|\/)kindest\/node:/.test(image))
+  else if (!/(^|\/)kindest\/node[:@]/.test(image))
     result.warnings.push(`${source} only selects Kubernetes ${closest}: nodes do not run from that image`);
   result.isForOlderVersion = Number(minor) < minorOf(oldestKubernetesVersion);
   return closest;
