@@ -9,7 +9,7 @@ import { serveInOrder } from '../base/http/http-order.ts';
 import { isWebSocket } from '../base/http/web-socket.ts';
 import type { SimulatedNodes } from '../simulator/simulated-nodes.ts';
 import type { Input } from '../simulator/process.ts';
-import { runSession, parseSessionRequest, type SessionStreams } from '../simulator/run-session.ts';
+import { runningContainer, runSession, parseSessionRequest, type SessionStreams } from '../simulator/run-session.ts';
 import { acceptCommand } from '../transport/streaming/accept-command.ts';
 import { acceptPorts } from '../transport/streaming/accept-ports.ts';
 import type { UpgradeRequest } from '../transport/streaming/handshake.ts';
@@ -23,6 +23,9 @@ export function joinStreams(request: OutgoingRequest, nodes: SimulatedNodes): Pr
     return upgradeInProcess(request, (upgrade) => forwardPorts(upgrade, request.path, nodes));
   }
   const session = parseSessionRequest(request.path);
+  if (runningContainer(session, nodes) === undefined) {
+    return Promise.resolve({ status: 500, body: `container not found ("${session.container}")` });
+  }
   return serveCommand(request, (streams) => runSession(session, nodes, streams));
 }
 

@@ -67,9 +67,9 @@ test.each([
   ['stream=Stdout', '200 old\n'],
   ['stream=Stderr', '200 new\n'],
   ['limitBytes=5&follow=true', '200 old\nn'],
-  ['tailLines=-1', '400 invalid tailLines: "-1" is not a non-negative integer\n'],
-  ['sinceTime=soon', '400 invalid sinceTime: "soon"\n'],
-  ['previous=true', '400 previous terminated container "web" in pod "web" not found\n'],
+  ['tailLines=-1', '400 invalid tailLines: "-1" is not a non-negative integer'],
+  ['sinceTime=soon', '400 invalid sinceTime: "soon"'],
+  ['previous=true', '400 previous terminated container "web" in pod "web" not found'],
 ])('serves a log with %s', async (query, expected) => {
   expect(await send(`/containerLogs/default/web/web?${query}`)).toBe(expected);
 });
@@ -83,11 +83,12 @@ test('explains a log file that is damaged or missing', async () => {
 });
 
 test.each([
-  ['/exec/default/web/web', {}, '400 exec requires a connection upgrade'],
+  ['/exec/default/web/web?output=1', {}, '400 Upgrade request required'],
   ['/exec/default/web/web', upgrade, '400 you must specify at least 1 of'],
-  ['/exec/default/web/init?output=1', upgrade, '404 container not found ("init")'],
-  ['/exec/default/web?output=1', upgrade, '404 container not found'],
-  ['/portForward/default/waiting', upgrade, '404 pod waiting has no running sandbox'],
+  ['/exec/default/web/init?output=1', upgrade, '500 container not found ("init")'],
+  ['/exec/default/web?output=1', upgrade, '404 404 page not found'],
+  ['/attach/default/web/init?output=1', upgrade, '500 container init not found in pod web_default'],
+  ['/portForward/default/waiting', upgrade, '500 pod not found ("waiting_default")'],
   ['/run/default/web/web', {}, '405 Method Not Allowed'],
   ['/checkpoint/default/web/web', {}, '404 checkpointing'],
   ['/stats/other', {}, '404 404 page not found'],
@@ -97,7 +98,7 @@ test.each([
 
 test.each([{}, upgrade])('does not serve a request that authorization denies: %j', async (options) => {
   jest.spyOn(RequestAuth.prototype, 'check').mockResolvedValue({ allowed: false, status: 403, message: 'Forbidden' });
-  expect(await send('/pods', options)).toBe('403 Forbidden\n');
+  expect(await send('/pods', options)).toBe('403 Forbidden');
 });
 
 test('runs a command, and reports its failure', async () => {
@@ -120,7 +121,9 @@ test('asks the runtime for the requested streams and ports', async () => {
     stderr: false,
     tty: true,
   });
-  await send('/portForward/default/web?port=80,81&port=82', upgrade);
+  await send('/portForward/default/web?port=80,81&port=82', {
+    headers: { connection: 'Upgrade', upgrade: 'websocket' },
+  });
   expect(portForward).toHaveBeenCalledWith(webContainer().sandboxId, [80, 81, 82]);
 });
 

@@ -1,3 +1,4 @@
+import type { SimulatedContainer } from './simulated-container.ts';
 import type { SimulatedNodes } from './simulated-nodes.ts';
 import { type Input, noInput } from './process.ts';
 import { terminalInput } from './terminal-input.ts';
@@ -33,6 +34,11 @@ export function parseSessionRequest(path: string): SessionRequest {
   };
 }
 
+export function runningContainer(request: SessionRequest, nodes: SimulatedNodes): SimulatedContainer | undefined {
+  const simulated = nodes.find(request.namespace, request.pod)?.containers.newest(request.container)?.simulated;
+  return simulated?.hasEnded === false ? simulated : undefined;
+}
+
 /**
  * Connects a client to a container and resolves with the command's exit code. Rejects if the container is not running.
  */
@@ -41,7 +47,7 @@ export async function runSession(
   nodes: SimulatedNodes,
   client: SessionStreams,
 ): Promise<number> {
-  const simulated = nodes.find(request.namespace, request.pod)?.containers.newest(request.container)?.simulated;
+  const simulated = runningContainer(request, nodes);
   if (simulated === undefined)
     throw new Error(`unable to upgrade connection: container not found ("${request.container}")`);
   const withCrLf =

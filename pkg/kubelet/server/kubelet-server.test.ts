@@ -95,7 +95,7 @@ test('enableDebuggingHandlers: false blocks all container access and leaves othe
     expect(await request(port, '/pods')).toContain('200 {"kind":"PodList"');
   });
   await serving({}, async (port) => {
-    expect(await request(port, '/containerLogs/default/web/web')).toContain('404 pod "default/web" not found');
+    expect(await request(port, '/containerLogs/default/web/web')).toContain('404 pod "web" does not exist');
   });
 });
 
@@ -109,7 +109,7 @@ test('exec in an exited container fails with a message that kubectl can show', a
     {},
     async (port) => {
       expect(await request(port, '/run/default/web/a?cmd=date', { method: 'POST' })).toBe(
-        '404 container not found ("a")',
+        '500 container not found ("a")',
       );
     },
     new SystemClock(),

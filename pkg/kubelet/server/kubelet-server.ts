@@ -32,6 +32,9 @@ import {
   statusEndpoint,
   type StatusView,
 } from './status-endpoints.ts';
+import { isWebSocket } from '../../base/http/web-socket.ts';
+import { refuseUpgrade } from '../../transport/streaming/handshake.ts';
+import { requestedPorts, requestedStreams, StreamQueryError } from '../../transport/streaming/stream-query.ts';
 import { passThrough } from './streaming-proxy.ts';
 import { noResumption } from '../../pki/verify-peer.ts';
 
@@ -185,19 +188,19 @@ export class KubeletServer implements Runnable {
     } catch (err) {
       const { status, message } = this.#failure(err);
       if (response.headersSent) response.destroy();
-      else response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${message}\n`);
+      else response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(message);
     }
   }
 
   #assertEnabled({ url = '/' }: IncomingMessage): void {
     const page = decodeURIComponent(new URL(url, 'https://kubelet').pathname.split('/')[1] ?? '');
     if (!this.#options.debuggingHandlers && debuggingPaths.includes(page))
-      throw new HttpError(405, 'Debug endpoints are disabled.');
+      throw new HttpError(405, 'Debug endpoints are disabled.\n');
   }
 
   #failure(err: unknown): { readonly status: number; readonly message: string } {
     if (err instanceof HttpError) return { status: err.status, message: err.message };
-    if (err instanceof BadRequest) return { status: 400, message: err.message };
+    if (err instanceof BadRequest || err instanceof StreamQueryError) return { status: 400, message: err.message };
     if (isCriError(err, 'notFound')) return { status: 404, message: errorMessage(err) };
     this.#logger.debug({ cause: errorMessage(err) }, 'request failed');
     return { status: 500, message: errorMessage(err) };
@@ -217,6 +220,7 @@ export class KubeletServer implements Runnable {
       case 'containerLogs':
         return this.#logs(rest, url.searchParams, response);
       case 'logs':
+        if (request.url === '/logs') return redirect(response, '/logs/');
         return this.#nodeLogs(rest, url.searchParams, response);
       case 'run':
         return send({
@@ -227,7 +231,9 @@ export class KubeletServer implements Runnable {
       case 'exec':
       case 'attach':
       case 'portForward':
-        throw new HttpError(400, `${page} requires a connection upgrade`);
+        if (page !== 'portForward') requestedStreams(url.searchParams);
+        this.#pod(rest);
+        throw new HttpError(400, 'Upgrade request required');
       case 'checkpoint':
         throw new HttpError(404, 'checkpointing containers is not supported by this kubelet');
       default:
@@ -235,26 +241,24 @@ export class KubeletServer implements Runnable {
     }
   }
 
-  #pod(namespace: string | undefined, name: string | undefined): Pod {
-    const pod = this.#view.find(namespace ?? '', name ?? '');
-    if (pod === undefined)
-      throw new HttpError(404, `pod ${JSON.stringify(`${namespace ?? ''}/${name ?? ''}`)} not found`);
+  /** Returns the pod of a path that starts with its namespace and name. */
+  #pod([namespace = '', name = '']: readonly string[], message = 'pod does not exist'): Pod {
+    const pod = this.#view.find(namespace, name);
+    if (pod === undefined) throw new HttpError(404, message);
     return pod;
   }
 
   /** Returns the ID of the running container for a path of namespace, name, optional UID and container. */
-  #containerId(parts: readonly string[]): string {
-    const pod = this.#pod(parts[0], parts[1]);
-    const name = parts[parts.length - 1] ?? '';
-    const found = latestContainer(this.#view.cache.get(podUid(pod)), name);
-    // kubectl up to 1.28 parses the runtime's error for an exited container as an object and shows nothing.
-    if (found === undefined || found.state === 'CONTAINER_EXITED' || parts.length < 3)
-      throw new HttpError(404, `container not found (${JSON.stringify(name)})`);
-    return found.id;
+  #containerId(parts: readonly string[], message = `container not found ("${parts.at(-1)}")`): string {
+    if (parts.length < 3) notFound();
+    const container = latestContainer(this.#view.cache.get(podUid(this.#pod(parts))), parts.at(-1) ?? '');
+    // The cache may not yet know that a created container has started, so the runtime decides about that one.
+    if (container === undefined || container.state === 'CONTAINER_EXITED') throw new HttpError(500, message);
+    return container.id;
   }
 
   async #logs(parts: readonly string[], query: URLSearchParams, response: ServerResponse): Promise<void> {
-    const pod = this.#pod(parts[0], parts[1]);
+    const pod = this.#pod(parts, `pod "${parts[1]}" does not exist`);
     const options = logOptions(query, this.#clock.nowMs());
     const previous = query.get('previous') === 'true' || query.get('previous') === '1';
     const { name } = containerSpec(pod, parts[2] ?? '');
@@ -263,7 +267,7 @@ export class KubeletServer implements Runnable {
 
   async #nodeLogs(parts: readonly string[], query: URLSearchParams, response: ServerResponse): Promise<void> {
     const { logDir, logQuery } = this.#options;
-    if (logDir === undefined) throw new HttpError(405, 'logs endpoint is disabled.');
+    if (logDir === undefined) throw new HttpError(405, 'logs endpoint is disabled.\n');
     if (logQuery && (await serveLogQuery(query, logDir, response))) return;
     if (!(await sendNodeLog(logDir, parts, response))) notFound();
   }
@@ -286,10 +290,7 @@ export class KubeletServer implements Runnable {
       await passThrough(request, socket, head, new URL(await this.#streamingUrl(request)));
     } catch (err) {
       const { status, message } = this.#failure(err);
-      const body = `${message}\n`;
-      socket.end(
-        `HTTP/1.1 ${status} ${status === 404 ? 'Not Found' : 'Error'}\r\ncontent-type: text/plain; charset=utf-8\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close\r\n\r\n${body}`,
-      );
+      refuseUpgrade(socket, status, message);
     }
   }
 
@@ -297,36 +298,29 @@ export class KubeletServer implements Runnable {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const query = url.searchParams;
     const [, page = '', ...rest] = url.pathname.split('/').map(decodeURIComponent);
-    const on = (...names: readonly string[]): boolean =>
-      names.some((name) => query.get(name) === '1' || query.get(name) === 'true');
-    const streams = {
-      stdin: on('input', 'stdin'),
-      stdout: on('output', 'stdout'),
-      stderr: on('error', 'stderr') && !on('tty'),
-      tty: on('tty'),
-    };
-    if (page === 'exec' || page === 'attach') {
-      if (!streams.stdin && !streams.stdout && !streams.stderr)
-        throw new HttpError(400, 'you must specify at least 1 of stdin, stdout, stderr');
-      const id = this.#containerId(rest);
-      if (page === 'exec') return this.#cri.exec(id, query.getAll('command'), streams);
-      // A running process cannot gain or lose its terminal.
-      const { tty = false } = containerSpec(this.#pod(rest[0], rest[1]), rest.at(-1) ?? '');
-      return this.#cri.attach(id, { ...streams, tty });
+    const fullName = `${rest[1]}_${rest[0]}`;
+    switch (page) {
+      case 'exec': {
+        const streams = requestedStreams(query);
+        return this.#cri.exec(this.#containerId(rest), query.getAll('command'), streams);
+      }
+      case 'attach': {
+        const streams = requestedStreams(query);
+        const name = rest.at(-1) ?? '';
+        const id = this.#containerId(rest, `container ${name} not found in pod ${fullName}`);
+        // A running process cannot gain or lose its terminal.
+        const { tty = false } = containerSpec(this.#pod(rest), name);
+        return this.#cri.attach(id, { ...streams, tty });
+      }
+      case 'portForward': {
+        const ports = isWebSocket(request) ? requestedPorts(query) : [];
+        const sandbox = readySandbox(this.#view.cache.get(podUid(this.#pod(rest))));
+        if (sandbox === undefined) throw new HttpError(500, `pod not found ("${fullName}")`);
+        return this.#cri.portForward(sandbox.id, ports);
+      }
+      default:
+        return notFound();
     }
-    if (page === 'portForward') {
-      const pod = this.#pod(rest[0], rest[1]);
-      const sandbox = readySandbox(this.#view.cache.get(podUid(pod)));
-      if (sandbox === undefined) throw new HttpError(404, `pod ${pod.metadata.name ?? ''} has no running sandbox`);
-      return this.#cri.portForward(
-        sandbox.id,
-        query
-          .getAll('port')
-          .flatMap((text) => text.split(','))
-          .map(Number),
-      );
-    }
-    return notFound();
   }
 }
 
@@ -337,6 +331,12 @@ function containerSpec(pod: Pod, name: string): Pick<Container, 'name' | 'tty'> 
   return found;
 }
 
+/** The links of a directory's page are relative, so its address must end with a slash. */
+function redirect(response: ServerResponse, location: string): void {
+  response.writeHead(301, { location, 'content-type': 'text/html; charset=utf-8' });
+  response.end(`<a href="${location}">Moved Permanently</a>.\n\n`);
+}
+
 function notFound(): never {
-  throw new HttpError(404, '404 page not found');
+  throw new HttpError(404, '404 page not found\n');
 }

@@ -22,13 +22,16 @@ export function requestedPorts(query: URLSearchParams): readonly number[] {
   return lists.flatMap((list) => list.split(',').map((text) => parsePort(text, list)));
 }
 
+/** Returns Go's error for a text that is not a number of 16 bits. */
+export function portSyntaxError(text: string): string | undefined {
+  const prefix = `strconv.ParseUint: parsing ${JSON.stringify(text)}`;
+  if (!/^\d+$/.test(text)) return `${prefix}: invalid syntax`;
+  return Number(text) > 65_535 ? `${prefix}: value out of range` : undefined;
+}
+
 function parsePort(text: string, list: string): number {
-  const port = Number(text);
-  const isDecimal = /^\d+$/.test(text);
-  if (!isDecimal || port > 65_535) {
-    const reason = isDecimal ? 'value out of range' : 'invalid syntax';
-    throw new StreamQueryError(`unable to parse "${list}" as a port: strconv.ParseUint: parsing "${text}": ${reason}`);
-  }
-  if (port === 0) throw new StreamQueryError(`port "${list}" must be > 0`);
-  return port;
+  const error = portSyntaxError(text);
+  if (error !== undefined) throw new StreamQueryError(`unable to parse "${list}" as a port: ${error}`);
+  if (Number(text) === 0) throw new StreamQueryError(`port "${list}" must be > 0`);
+  return Number(text);
 }
