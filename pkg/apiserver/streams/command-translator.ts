@@ -12,6 +12,7 @@ import {
   type Streams,
 } from '../../transport/streaming/remote-streams.ts';
 import type { Upgraded } from '../contracts/outgoing.ts';
+import type { ExecOptions } from './pod-location.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
 
 /** The close code of a WebSocket that ended without a close frame. */
@@ -36,7 +37,7 @@ export class CommandTranslator {
   #hasEnded = false;
   #graceTimer: Timer | undefined;
 
-  constructor(client: WebSocket, backend: Upgraded, streams: Streams, clock: Clock) {
+  constructor(client: WebSocket, backend: Upgraded, streams: ExecOptions, clock: Clock) {
     this.#client = client;
     this.closed = new Promise((resolve) => backend.socket.once('close', () => resolve()));
     this.#spdy = new SpdyClient(backend.socket, backend.head, () => this.#end());
@@ -50,7 +51,8 @@ export class CommandTranslator {
     this.#sender.send(readyMessage(streams));
     client.on('message', (message) => this.#receive(messageBuffer(message)));
     client.on('error', () => undefined);
-    client.on('close', (code) => this.#continueWithoutClient(code !== abnormalClosure && !streams.tty, clock));
+    const mayExit = streams.command.length > 0 && !streams.tty;
+    client.on('close', (code) => this.#continueWithoutClient(code !== abnormalClosure && mayExit, clock));
     client.resume();
   }
 
@@ -93,14 +95,16 @@ export class CommandTranslator {
   }
 
   /**
-   * A runtime drops unread input when its connection closes, so a command that has input keeps the connection until it
-   * exits. A terminal session, or a command whose client was cut off, may never exit, and gets a limited time.
+   * containerd kills a command when its connection closes. As on upstream, a command therefore keeps the connection
+   * after its client has closed normally. A terminal, an attached process, or a command whose client was cut off may
+   * never exit, and only gets time to read its input.
    */
   #continueWithoutClient(waitsForExit: boolean, clock: Clock): void {
     if (this.#hasEnded) return;
     this.#endInput(commandChannels.stdin);
-    if (!this.#hasInput) this.#spdy.close();
-    else if (!waitsForExit) this.#graceTimer = clock.after(inputGraceMs, () => this.#spdy.close());
+    if (waitsForExit) return;
+    if (this.#hasInput) this.#graceTimer = clock.after(inputGraceMs, () => this.#spdy.close());
+    else this.#spdy.close();
   }
 
   /** The Status follows all output, because some clients stop reading when they get it. */
