@@ -7,7 +7,7 @@ import type { OutgoingResponse } from '../contracts/outgoing.ts';
 import { writeHead } from '../responses/write-response.ts';
 import { dialText } from '../streams/kubelet-transport.ts';
 import { copyBody, endToEndHeaders } from '../streams/respond.ts';
-import { readUpgrade, spliceUpgraded, writeErrorResponse, writeSwitchingProtocols } from '../streams/upgrade.ts';
+import { readUpgrade, relayUpgrade } from '../streams/upgrade.ts';
 import type { Registration } from './api-service.ts';
 import { remoteHeaders, type RemoteServers } from './remote-server.ts';
 import type { ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
@@ -71,11 +71,7 @@ export async function proxyTo(
     const response = await readUpgrade(requested, describe).catch((err: unknown) => {
       throw unavailable(errorMessage(err));
     });
-    if (response.kind === 'refused') writeErrorResponse(upgrade.socket, response);
-    else {
-      writeSwitchingProtocols(upgrade.socket, response.rawHeaders);
-      await spliceUpgraded(upgrade.socket, upgrade.head, response.socket, response.head);
-    }
+    await relayUpgrade(upgrade, response);
     return { kind: 'done' };
   }
   const link = linkSignal(signal);

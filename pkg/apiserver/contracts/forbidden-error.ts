@@ -18,7 +18,8 @@ export function forbiddenError(attributes: RequestAttributes, reason: string): A
   const what = subresource === '' ? resource : `${resource}/${subresource}`;
   const where = namespace === '' ? 'at the cluster scope' : `in the namespace "${namespace}"`;
   const subject = name === '' ? qualifiedResource(group, resource) : `${qualifiedResource(group, resource)} "${name}"`;
-  const message = `${subject} is forbidden: User "${user.name}" cannot ${verb} resource "${what}" in API group "${group}" ${where}${tail}`;
+  const verdict = group === '' && resource === '' ? 'forbidden' : `${subject} is forbidden`;
+  const message = `${verdict}: User "${user.name}" cannot ${verb} resource "${what}" in API group "${group}" ${where}${tail}`;
   return new ApiError(
     403,
     'Forbidden',

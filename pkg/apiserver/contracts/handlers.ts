@@ -31,7 +31,7 @@ export interface VirtualResource {
 /** A request whose handler writes the response itself: log, exec, attach, portforward, proxy. */
 export interface ConnectRequest extends Omit<HandlerRequest, 'body'> {
   readonly method: string;
-  /** The path after .../proxy, exactly as the client wrote it: '' or beginning with a slash. */
+  /** The path after .../proxy, as the backend gets it: '' or beginning with a slash. */
   readonly proxyPath: string;
   readonly request: HttpRequest;
   /** Absent for an upgrade. */

@@ -33,6 +33,10 @@ const methodVerbs: Readonly<Record<string, string>> = {
   DELETE: 'delete',
 };
 
+export function methodVerb(method: string): string {
+  return methodVerbs[method] ?? '';
+}
+
 /** Shared by all requests without a query; never modified. */
 const noQuery = new URLSearchParams();
 
@@ -80,13 +84,23 @@ function queryOf(text: string): URLSearchParams {
   );
 }
 
-function decodeSegment(segment: string): string {
-  if (!segment.includes('%')) return segment;
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
+/** Decodes percent escapes. Each character of the result is one byte. */
+export function decodedBytes(path: string): string {
+  return path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+}
+
+function decodedPath(path: string): string {
+  if (!path.includes('%')) return path;
+  return new TextDecoder().decode(Uint8Array.from(decodedBytes(path), (byte) => byte.charCodeAt(0)));
+}
+
+/** As upstream does, this keeps empty segments except at the ends. Generated clients send them for empty arguments. */
+function pathSegments(path: string): readonly string[] {
+  let start = 0;
+  let end = path.length;
+  while (path[start] === '/') start++;
+  while (path[end - 1] === '/') end--;
+  return path.slice(start, end).split('/');
 }
 
 function otherRequest(path: string, method: string, query: URLSearchParams): RequestInfo {
@@ -112,6 +126,7 @@ function otherRequest(path: string, method: string, query: URLSearchParams): Req
  * Parses a URL:
  *
  *   GET /api/v1/namespaces/a/pods            list pods in a
+ *   GET /api/v1/namespaces//pods             list pods in all namespaces
  *   GET /api/v1/namespaces/a                 get namespaces a (and namespace a)
  *   PUT /apis/apps/v1/namespaces/a/deployments/d/scale
  *   GET /api/v1/watch/namespaces/a/pods/p    watch
@@ -121,9 +136,8 @@ export function parseRequestInfo(method: string, url: string): RequestInfo {
   const mark = url.indexOf('?');
   const rawPath = mark < 0 ? url : url.slice(0, mark);
   const query = mark < 0 ? noQuery : queryOf(url.slice(mark + 1));
-  const path = decodeSegment(rawPath);
-  const segments: string[] = [];
-  for (const segment of rawPath.split('/')) if (segment !== '') segments.push(decodeSegment(segment));
+  const path = decodedPath(rawPath);
+  const segments = pathSegments(path);
   const prefix = segments[0];
   if ((prefix !== 'api' && prefix !== 'apis') || segments.length < (prefix === 'api' ? 3 : 4))
     return otherRequest(path, method, query);
@@ -139,7 +153,7 @@ export function parseRequestInfo(method: string, url: string): RequestInfo {
     inNamespace = parts.length > 2 && !namespaceSubresources.has(parts[2] as string);
     if (inNamespace) parts = parts.slice(2);
   }
-  const { verb, name } = resolveCollection(verbInPath ?? methodVerbs[method] ?? '', parts[1] ?? '', query);
+  const { verb, name } = resolveCollection(verbInPath ?? methodVerb(method), parts[1] ?? '', query);
   return {
     resourceRequest: true,
     path,

@@ -7,6 +7,8 @@ import {
   notFound,
   unknownResource,
 } from '../contracts/api-error.ts';
+import { methodVerb } from '../contracts/request-info.ts';
+import { checkObjectKey } from './check-object-key.ts';
 import { warnIfDeprecated } from './deprecations.ts';
 import { negotiate } from '../responses/negotiate.ts';
 import type { ServerContext } from './server-context.ts';
@@ -41,33 +43,27 @@ const verbs: Readonly<Record<string, Verb>> = {
 const collectionTransforms: ReadonlySet<string> = new Set(['Table', 'PartialObjectMetadataList']);
 const objectTransforms: ReadonlySet<string> = new Set(['Table', 'PartialObjectMetadata']);
 
-/** //pods names no resource, even for a caller who may read pods. */
-const emptySegment = /\/\/[^/]/;
-/** An empty segment before the group leads to no group at all. */
-const rootless = /^\/(?:\/|apis\/\/)/;
-
 /** Finds the handler of the request and runs it. Throws 404, 405 and 406. */
 export async function route(exchange: Exchange, server: ServerContext): Promise<ApiResponse> {
   const { info } = exchange;
   if (!info.resourceRequest) return (await server.site.handle(exchange)) ?? pageNotFound(server);
   const served = server.table.find(info.group, info.version, info.resource);
   if (served === undefined) {
-    if (!server.table.hasGroup(info.group)) return pathNotFound(exchange, server);
+    if (!server.table.hasGroup(info.group) || info.path.startsWith('/apis//')) return pathNotFound(exchange, server);
     throw unknownResource();
   }
-  if (emptySegment.test(info.path)) {
-    if (served.custom !== undefined || rootless.test(info.path)) return pathNotFound(exchange, server);
-    throw unknownResource();
-  }
+  // An empty segment before the group leads to no group at all.
+  if (info.path.startsWith('//') || info.path.startsWith('/apis//')) return pathNotFound(exchange, server);
   if (served.custom !== undefined) {
     const rejection = customPathError(exchange, served);
     if (rejection === 'absent') return pathNotFound(exchange, server);
     if (rejection !== undefined) throw rejection;
   }
   // The request was authorized only for that namespace, but the object is cluster-scoped.
-  if (info.inNamespace && !served.namespaced) throw unknownResource();
+  if (info.inNamespace && !served.namespaced && served.custom === undefined) throw unknownResource();
   const handler =
     info.subresource === '' ? objectVerb(exchange, server, served) : subresourceVerb(exchange, server, served);
+  checkObjectKey(info, served);
   warnIfDeprecated(exchange, served);
   return handler(targetOf(exchange, server, served));
 }
@@ -92,7 +88,7 @@ function customPathError({ info }: Exchange, served: ServedResource): 'absent' |
   const inNamespace = info.namespace !== '';
   const acrossNamespaces = info.verb === 'list' || info.verb === 'watch';
   if (inNamespace !== served.namespaced && !(served.namespaced && acrossNamespaces)) return 'absent';
-  if (info.parts.length > 3 || info.name.includes('/') || info.namespace.includes('/')) return 'absent';
+  if (info.parts.length > 3) return 'absent';
   if (info.subresource !== '' && subresourceRow(served, info.subresource) === undefined)
     return notFound(served, info.name);
   const allowed = info.subresource === '' ? served.row.verbs : subresourceRow(served, info.subresource)?.verbs;
@@ -161,8 +157,7 @@ const watchPath = /^\/+(?:api|apis\/+[^/]+)\/+[^/]+\/+watch\//;
 
 /** Throws 404 for a path that the resource does not have, 405 for a method that the path does not support. */
 function objectVerb({ info, upgrade }: Exchange, server: ServerContext, served: ServedResource): Verb {
-  if (info.name.includes('/') || info.namespace.includes('/') || (info.verb === 'watch' && info.parts.length > 2))
-    throw unknownResource();
+  if (info.parts.length > 2 && info.verb !== 'proxy') throw unknownResource();
   // Bindings and local access reviews exist in a namespace only; other kinds can at least be listed for all of them.
   if (served.namespaced && !info.inNamespace && !served.row.verbs.includes('list')) throw unknownResource();
   if (watchPath.test(info.path) && !served.row.verbs.includes('watch')) throw unknownResource();
@@ -187,7 +182,7 @@ function objectVerb({ info, upgrade }: Exchange, server: ServerContext, served: 
     named === ['get', 'update', 'patch', 'delete'].includes(info.verb) ||
     (isCustom && info.verb === 'create');
   const needsNamespace =
-    served.namespaced && info.namespace === '' && (info.verb === 'create' || info.verb === 'deletecollection');
+    served.namespaced && !info.inNamespace && (info.verb === 'create' || info.verb === 'deletecollection');
   const special = findSubresource(served, '', server.table.features);
   if (special !== undefined && info.verb in special) return special[info.verb as 'create'] as Verb;
   if (info.verb === 'watch' && served.row.verbs.includes('list') && !served.row.verbs.includes('watch'))
@@ -206,17 +201,20 @@ function objectVerb({ info, upgrade }: Exchange, server: ServerContext, served: 
 function subresourceVerb({ info, upgrade }: Exchange, server: ServerContext, served: ServedResource): Verb {
   const row = subresourceRow(served, info.subresource);
   const endsHere = info.parts.length <= 3 || info.subresource === 'proxy';
-  if (row === undefined || !endsHere || (served.namespaced && info.namespace === '')) throw unknownResource();
+  if (row === undefined || !endsHere || (served.namespaced && !info.inNamespace)) throw unknownResource();
+  // With an empty name, the request's verb is that of a collection.
+  const verbName = methodVerb(info.method);
   if (info.method === 'HEAD' && info.subresource !== 'proxy' && served.custom === undefined) throw methodNotAllowed();
   const handler = server.connect.find((candidate) => isFor(candidate, served, info.subresource));
   if (handler !== undefined) {
-    if (!row.verbs.includes(info.verb) && !(info.subresource === 'proxy')) throw methodNotAllowed();
+    const isProxiedOptions = info.subresource === 'proxy' && info.method === 'OPTIONS';
+    if (!row.verbs.includes(verbName) && !isProxiedOptions) throw methodNotAllowed();
     return (target) => connect(target, handler);
   }
   const virtual = server.virtual.find((candidate) => isFor(candidate, served, info.subresource));
   if (virtual !== undefined && info.verb === 'create') return (target) => createVirtual(target, virtual);
   const subresource = findSubresource(served, info.subresource, server.table.features);
-  const verb = subresource?.[info.verb as keyof typeof subresource];
-  if (verb === undefined || upgrade !== undefined || !row.verbs.includes(info.verb)) throw methodNotAllowed();
+  const verb = subresource?.[verbName as keyof typeof subresource];
+  if (verb === undefined || upgrade !== undefined || !row.verbs.includes(verbName)) throw methodNotAllowed();
   return verb;
 }

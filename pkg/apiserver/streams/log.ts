@@ -1,11 +1,12 @@
 import type { IncomingMessage } from 'node:http';
+import { isWebSocket } from '../../base/http/web-socket.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { ApiError, notFound, resourceName } from '../contracts/api-error.ts';
+import { ApiError, badRequest, notFound, resourceName } from '../contracts/api-error.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import { queryBool } from '../contracts/request-info.ts';
 import { dialText, type KubeletTransport } from './kubelet-transport.ts';
-import { logProtocol, sendLog } from './log-web-socket.ts';
+import { sendLog } from './log-web-socket.ts';
 import { chooseContainer, logQuery } from './pod-location.ts';
 import { backendError, bodyText, copyBody } from './respond.ts';
 import type { HttpResponse } from '../contracts/http.ts';
@@ -31,7 +32,9 @@ export class LogHandler implements ConnectHandler {
     if (stored === undefined) throw notFound(resourceName('', 'pods'), name);
     const pod = stored.object as Pod;
     const container = chooseContainer(pod, query.get('container') ?? '');
-    const protocol = upgrade === undefined ? undefined : logProtocol(request as IncomingMessage);
+    if (upgrade !== undefined && !isWebSocket(request as IncomingMessage)) {
+      throw badRequest('logs can be read over a WebSocket, not over another upgraded connection');
+    }
     if ((pod.spec.nodeName ?? '') === '') {
       if (response !== undefined) response.statusCode = 204;
       response?.end();
@@ -47,8 +50,7 @@ export class LogHandler implements ConnectHandler {
         throw new ApiError(500, '', `Get "${url}": ${dialText(endpoint, err as Error)}`);
       });
     if (reply.status !== 200) throw backendError(reply.status, await bodyText(reply.body));
-    if (upgrade !== undefined && protocol !== undefined)
-      await sendLog(reply, request as IncomingMessage, upgrade, protocol);
+    if (upgrade !== undefined) await sendLog(reply, request as IncomingMessage, upgrade);
     else if (response !== undefined) await writeLog(reply, response, signal);
   }
 }

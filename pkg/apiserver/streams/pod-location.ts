@@ -4,6 +4,7 @@ import { readTime } from '../../api/decode/scalars.ts';
 import { forbidden, invalid } from '../../api/field-errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { Streams } from '../../transport/streaming/remote-streams.ts';
+import { portSyntaxError } from '../../transport/streaming/stream-query.ts';
 import { queryBool } from '../contracts/request-info.ts';
 import { badRequest, invalidObject } from '../contracts/api-error.ts';
 import { queryInt64 } from '../objects/request-options.ts';
@@ -54,6 +55,14 @@ export function commandQuery(options: ExecOptions): string {
   if (options.tty) query.append('tty', '1');
   for (const word of options.command) query.append('command', word);
   return query.toString();
+}
+
+/** Returns the ports of a port-forward request. Throws 400 for an invalid number. */
+export function forwardedPorts(query: URLSearchParams): readonly number[] {
+  const texts = query.getAll('ports').flatMap((list) => list.split(','));
+  const error = texts.map(portSyntaxError).find((message) => message !== undefined);
+  if (error !== undefined) throw badRequest(`cannot convert to []int32: ${error}`);
+  return texts.map(Number);
 }
 
 function timeOption(query: URLSearchParams, name: string): string | undefined {

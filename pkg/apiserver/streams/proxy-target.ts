@@ -64,9 +64,10 @@ export function nodeTarget(host: string, { scheme, port }: ProxyName): ProxyTarg
 export function serviceTarget(
   service: Service,
   slices: readonly JsonObject[],
-  { scheme, name, port }: ProxyName,
+  id: string,
   random: Random,
 ): ProxyTarget {
+  const { scheme, name, port } = splitProxyName(id, 'service');
   const isNumber = /^[+-]?\d+$/.test(port);
   const declared = isNumber ? service.spec?.ports?.find((item) => item.port === Number(port)) : undefined;
   if (isNumber && declared === undefined)
@@ -75,7 +76,7 @@ export function serviceTarget(
   if (slices.length === 0) throw notFound(resourceName('', 'services'), name);
   const places = readyEndpoints(slices, isNumber ? (declared?.name ?? '') : port, service.spec?.ipFamilies?.[0]);
   const place = places[randomInt(random, 0, Math.max(1, places.length))];
-  if (place === undefined) throw unavailable(`no endpoints available for service "${name}"`);
+  if (place === undefined) throw unavailable(`no endpoints available for service "${id}"`);
   checkAddress(place.host);
   return { scheme: scheme === 'https' ? 'https' : 'http', ...place };
 }

@@ -8,9 +8,11 @@ import { slicesOf } from '../endpoints/ready-endpoints.ts';
 import { dialText, type KubeletTransport } from './kubelet-transport.ts';
 import { forwardResponse } from './forward-response.ts';
 import type { HostCheck } from './host-check.ts';
+import { cleanPath } from '../outgoing/clean-path.ts';
+import { canonicalPath } from './proxy-path.ts';
 import { nodeTarget, podTarget, serviceTarget, splitProxyName, type ProxyTarget } from './proxy-target.ts';
 import { endToEndHeaders } from './respond.ts';
-import { readUpgrade, spliceUpgraded, writeErrorResponse, writeSwitchingProtocols } from './upgrade.ts';
+import { readUpgrade, relayUpgrade } from './upgrade.ts';
 
 type Headers = Record<string, string | string[]>;
 
@@ -54,7 +56,7 @@ export function proxyHandlers(
       const id = splitProxyName(name, 'service');
       const service = (await read('services', namespace, id.name)) as Service;
       const slices = await slicesOf(deps.storage, namespace, id.name);
-      return direct(serviceTarget(service, slices, id, deps.random));
+      return direct(serviceTarget(service, slices, name, deps.random));
     }),
   ];
 }
@@ -65,27 +67,27 @@ function direct(where: ProxyTarget): Backend {
 
 async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing: Outgoing): Promise<void> {
   const { request: incoming, response, upgrade, proxyPath, method, signal } = request;
-  const [path = '', ...query] = (incoming.url ?? '').split('?');
+  const path = canonicalPath(incoming.url ?? '');
+  const [, ...query] = (incoming.url ?? '').split('?');
   const queryPart = query.length === 0 ? '' : `?${query.join('?')}`;
   const describe = (err: Error): string => `error trying to reach service: ${dialText(where, err)}`;
-  const prefix = path.slice(0, path.length - proxyPath.length);
-  const headers = { ...headersToForward(incoming), 'x-forwarded-uri': path };
+  const backendPath = proxyPath === '' ? '/' : proxyPath;
+  // As on upstream, the prefix is the whole path if cleaning has changed the end of it.
+  const prefix = cleanPath(path.endsWith(proxyPath) ? path.slice(0, path.length - proxyPath.length) : path);
+  const headers = { ...headersToForward(incoming), 'x-forwarded-uri': prefix + backendPath };
   const forwarded = {
     host: where.host,
     port: where.port,
     tls,
     method,
-    path: `${proxyPath === '' ? '/' : proxyPath}${queryPart}`,
+    path: `${backendPath}${queryPart}`,
     headers,
     signal,
   };
   if (upgrade !== undefined) {
-    const { socket, head } = upgrade;
     const upgraded = { ...headers, connection: 'Upgrade', upgrade: incoming.headers.upgrade ?? '' };
-    const reply = await readUpgrade(outgoing.upgrade({ ...forwarded, headers: upgraded }), describe);
-    if (reply.kind === 'refused') return writeErrorResponse(socket, reply);
-    writeSwitchingProtocols(socket, reply.rawHeaders);
-    return spliceUpgraded(socket, head, reply.socket, reply.head);
+    const requested = outgoing.upgrade({ ...forwarded, headers: upgraded });
+    return relayUpgrade(upgrade, await readUpgrade(requested, (err) => dialText(where, err)));
   }
   if (response === undefined) return undefined;
   // Without the trailing slash, the page's relative links would resolve outside the proxy path.

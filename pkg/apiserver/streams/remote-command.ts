@@ -11,21 +11,23 @@ import type { Clock } from '../../base/clock.ts';
 import { halfCloseProtocol } from '../../transport/streaming/remote-streams.ts';
 import { CommandTranslator, reportStartFailure } from './command-translator.ts';
 import { dialText, type KubeletEndpoint, type KubeletTransport } from './kubelet-transport.ts';
-import { assignedNode, chooseContainer, commandOptions, commandQuery, type ExecOptions } from './pod-location.ts';
 import {
-  readUpgrade,
-  spliceUpgraded,
-  writeErrorResponse,
-  writeSwitchingProtocols,
-  type UpgradeResponse,
-} from './upgrade.ts';
+  assignedNode,
+  chooseContainer,
+  commandOptions,
+  commandQuery,
+  type ExecOptions,
+  forwardedPorts,
+} from './pod-location.ts';
+import { readUpgrade, relayUpgrade, writeErrorResponse, type UpgradeResponse } from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
 import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
 
-const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io';
+/** Precedes a SPDY protocol in the name of the WebSocket subprotocol that carries it. */
+const tunnelPrefix = 'SPDY/3.1+';
 
 /** Handles exec, attach and portforward: streams between a client and the kubelet of the pod's node. */
 export function podStreamHandlers(
@@ -54,7 +56,7 @@ export function podStreamHandlers(
     handler('portforward', async (request) => {
       const { namespace, name } = request.attributes;
       const endpoint = await transport.locate(assignedNode(await readPod(request, deps)));
-      const ports = request.query.getAll('ports').join(',');
+      const ports = forwardedPorts(request.query).join(',');
       await forwardPorts(
         request,
         transport,
@@ -146,17 +148,11 @@ async function passThrough(
   transport: KubeletTransport,
   endpoint: KubeletEndpoint,
   path: string,
-  { socket, head }: Upgrade,
+  upgrade: Upgrade,
 ): Promise<void> {
   const headers = forwardedHeaders(request.request as IncomingMessage);
   const requested = transport.upgrade(endpoint, { method: request.method, path, headers, signal: request.signal });
-  const response = await readUpgrade(requested, (err) => dialText(endpoint, err));
-  if (response.kind === 'refused') {
-    writeErrorResponse(socket, response);
-    return;
-  }
-  writeSwitchingProtocols(socket, response.rawHeaders);
-  await spliceUpgraded(socket, head, response.socket, response.head);
+  await relayUpgrade(upgrade, await readUpgrade(requested, (err) => dialText(endpoint, err)));
 }
 
 /** Port forwarding uses SPDY. Newer clients wrap it in WebSocket messages, which are unwrapped here. */
@@ -168,16 +164,19 @@ async function forwardPorts(
 ): Promise<void> {
   const upgrade = needUpgrade(request);
   const incoming = request.request as IncomingMessage;
-  if (!isWebSocket(incoming) || !offeredProtocols(incoming).includes(tunnelProtocol)) {
+  const tunneled = offeredProtocols(incoming)
+    .filter((name) => name.startsWith(tunnelPrefix) && name.endsWith('.k8s.io'))
+    .map((name) => name.slice(tunnelPrefix.length));
+  if (!isWebSocket(incoming) || tunneled.length === 0) {
     await passThrough(request, transport, endpoint, path, upgrade);
     return;
   }
-  const response = await spdyUpgrade(request, transport, endpoint, path, 'portforward.k8s.io');
+  const response = await spdyUpgrade(request, transport, endpoint, path, tunneled.join(', '));
   if (response.kind === 'refused') {
     writeErrorResponse(upgrade.socket, response);
     return;
   }
-  const client = await acceptClient(incoming, upgrade, tunnelProtocol, response);
+  const client = await acceptClient(incoming, upgrade, `${tunnelPrefix}portforward.k8s.io`, response);
   const { socket, head } = response;
   readBeforeWriteErrors(socket);
   const sender = new WebSocketSender(client, socket);

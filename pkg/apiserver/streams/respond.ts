@@ -18,9 +18,14 @@ const hopByHop = new Set([
 ]);
 
 export function endToEndHeaders(headers: ReceivedHeaders): Record<string, string | string[]> {
+  const namedInConnection = String(headers['connection'] ?? '')
+    .toLowerCase()
+    .split(',')
+    .map((name) => name.trim());
+  const isForOneHop = (name: string): boolean => hopByHop.has(name) || namedInConnection.includes(name);
   return Object.fromEntries(
     Object.entries(headers).filter(
-      ([name, value]) => !hopByHop.has(name) && !name.startsWith(':') && value !== undefined,
+      ([name, value]) => !isForOneHop(name) && !name.startsWith(':') && value !== undefined,
     ),
   ) as Record<string, string | string[]>;
 }

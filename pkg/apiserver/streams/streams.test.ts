@@ -219,7 +219,7 @@ describe('logs over a WebSocket', () => {
   test.each([
     ['/pods/waiting/log', 'binary.k8s.io', '400'],
     ['/pods/absent/log', 'binary.k8s.io', '404'],
-    ['/pods/p/log', 'v4.channel.k8s.io', '400'],
+    ['/pods/p/log', 'v4.channel.k8s.io', '403'],
   ])('an error of %s by %s precedes the handshake', async (path, protocol, status) => {
     await expect(read(path, protocol)).rejects.toThrow(status);
   });
@@ -401,8 +401,7 @@ describe('the endpoint of a service', () => {
     ],
     endpoints: [{ addresses: [host], conditions: { ready } }],
   });
-  const find = (id: string, ...slices: readonly JsonObject[]) =>
-    serviceTarget(service, slices, splitProxyName(id, 'service'), random);
+  const find = (id: string, ...slices: readonly JsonObject[]) => serviceTarget(service, slices, id, random);
 
   test('serves the port with the given name or number, or without a name, in the first family of the service', () => {
     const slices = [slice('IPv4', '10.0.0.1'), slice('IPv6', 'fd00::1')];
@@ -418,7 +417,7 @@ describe('the endpoint of a service', () => {
 
   test.each([
     ['s:82', 'no service port 82 found for service "s"'],
-    ['s:other', 'no endpoints available for service "s"'],
+    ['s:other', 'no endpoints available for service "s:other"'],
     ['s', 'no endpoints available for service "s"'],
   ])('is missing for %s', (id, message) => expect(() => find(id, slice('IPv4', '10.0.0.1', false))).toThrow(message));
 
@@ -474,7 +473,7 @@ describe('proxied pages', () => {
       host: 'api.example',
       cookie: 'session=1',
       'x-forwarded-for': '127.0.0.1',
-      'x-forwarded-uri': '/nodes/w1/proxy',
+      'x-forwarded-uri': '/nodes/w1/proxy/',
     });
     expect(Object.keys(kubelet.headers())).not.toEqual(expect.arrayContaining(['authorization']));
     expect(Object.keys(kubelet.headers())).not.toEqual(expect.arrayContaining(['impersonate-user']));

@@ -38,7 +38,7 @@ export async function readUpgrade(
 }
 
 /** Writes the 101 response with the headers of the backend. */
-export function writeSwitchingProtocols(socket: Duplex, rawHeaders: readonly string[]): void {
+function writeSwitchingProtocols(socket: Duplex, rawHeaders: readonly string[]): void {
   const lines = ['HTTP/1.1 101 Switching Protocols'];
   for (let i = 0; i + 1 < rawHeaders.length; i += 2) lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
@@ -54,14 +54,18 @@ export function writeErrorResponse(
   );
 }
 
-/** Copies bytes between two upgraded connections, starting with those that arrived with the headers. */
-export function spliceUpgraded(
-  client: Duplex,
-  clientHead: Buffer,
-  backend: Duplex,
-  backendHead: Buffer,
+/** Passes the backend's response to the client. After an upgrade, this copies bytes in both directions. */
+export async function relayUpgrade(
+  client: { readonly socket: Duplex; readonly head: Buffer },
+  response: UpgradeResponse,
 ): Promise<void> {
-  if (backendHead.length > 0) client.write(backendHead);
-  if (clientHead.length > 0) backend.write(clientHead);
-  return splice(client, backend);
+  if (response.kind === 'refused') {
+    if (response.status < 400) throw new ApiError(500, '', `invalid upgrade response: status code ${response.status}`);
+    writeErrorResponse(client.socket, response);
+    return;
+  }
+  writeSwitchingProtocols(client.socket, response.rawHeaders);
+  if (response.head.length > 0) client.socket.write(response.head);
+  if (client.head.length > 0) response.socket.write(client.head);
+  await splice(client.socket, response.socket);
 }

@@ -5,7 +5,8 @@ import { toStored } from '../resources/conversion.ts';
 import { createObject } from '../objects/creation.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
-import { badRequest } from '../contracts/api-error.ts';
+import { required } from '../../api/field-errors.ts';
+import { invalidObject } from '../contracts/api-error.ts';
 import { replacePlaceholder } from './placeholders.ts';
 import { writeResult } from './write-result.ts';
 
@@ -13,9 +14,11 @@ import { writeResult } from './write-result.ts';
 export async function create(target: Target): Promise<ApiResponse> {
   const options = parseWriteOptions(target.exchange.info.query, 'CreateOptions');
   const decoded = await withExpected(target, options.fieldValidation);
-  const object = toStored(target.served, checkNamespace(decoded, target.served.namespaced, target.namespace));
-  if (target.served.namespaced && target.namespace === '' && metaText(object, 'namespace') === '')
-    throw badRequest('an empty namespace may not be set during creation');
+  const { served, namespace } = target;
+  if (served.namespaced && namespace === '') {
+    throw invalidObject(served.group, served.kind, metaText(decoded, 'name'), [required('metadata.namespace')]);
+  }
+  const object = toStored(served, checkNamespace(decoded, served.namespaced, namespace));
   const written = await createObject(target, object, options).catch((err: unknown) =>
     replacePlaceholder(target, object, options, err),
   );
