@@ -42,6 +42,11 @@ export interface Session {
   end(stream: string): void;
   /** Closes the connection after the data, without waiting for the command. */
   close(): void;
+  /**
+   * Ends the input as a client does that is done: it closes a WebSocket, but only ends a SPDY stream. containerd kills
+   * commands and drops input when a SPDY connection closes.
+   */
+  leave(): void;
 }
 
 export function requestUpgrade(server: Server, protocol: Protocol, path: string): Promise<RawResponse> {
@@ -116,6 +121,7 @@ function channelSession(socket: Duplex, channels: readonly string[], isBase64: b
     },
     end: (stream) => messages.write(Buffer.of(255, channels.indexOf(stream))),
     close: () => messages.end(),
+    leave: () => messages.end(),
   };
 }
 
@@ -147,5 +153,6 @@ async function spdySession(
     },
     end: (stream) => streams.get(stream)?.end(),
     close: () => socket.end(),
+    leave: () => (streams.get('stdin') ?? streams.get('data'))?.end(),
   };
 }
