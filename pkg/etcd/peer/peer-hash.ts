@@ -1,11 +1,11 @@
-import { Client, status, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
+import { status, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import type { HashKVRequest, HashKVResponse } from '../../generated/grpc/etcd.ts';
 import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import type { FetchHash, PeerHash } from '../server/corruption.ts';
 import { bigintOf, numberOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';
-import { grpcTarget } from '../url-address.ts';
+import { createPeerClient } from './peer-client.ts';
 
 const hashMethod: UnaryMethod<HashKVRequest, HashKVResponse> = {
   path: '/etcdserverpb.Maintenance/HashKV',
@@ -25,10 +25,7 @@ export function fetchPeerHash(
   clock: Clock,
 ): FetchHash {
   const fetchFrom = async (url: string, member: bigint, revision: number): Promise<PeerHash> => {
-    const client = new Client(grpcTarget(url), credentialsFor(url), {
-      'grpc.use_local_subchannel_pool': 1,
-      'grpc.enable_retries': 0,
-    });
+    const client = createPeerClient(url, credentialsFor(url));
     try {
       const response = await callPeer(client, hashMethod, { revision }, new Date(clock.nowMs() + responseMaxMs));
       // While a cluster is replaced in place, a member of the old one can still listen at the URL.

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { grpcTarget } from '../url-address.ts';
-import { Client, type ChannelCredentials } from '@grpc/grpc-js';
+import { createPeerClient } from './peer-client.ts';
+import type { Client, ChannelCredentials } from '@grpc/grpc-js';
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
@@ -9,7 +9,7 @@ import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import type { Message } from '../raft/types.ts';
 import type { MemberState } from '../snapshot/member-state.ts';
-import { peerMessageBytesMax, type PeerIdentity } from '../wire/definitions.ts';
+import type { PeerIdentity } from '../wire/definitions.ts';
 import { PeerConnection, type ConnectionEnd } from './peer-connection.ts';
 import type { PeerCounts, PeerTraffic } from './peer-traffic.ts';
 import { streamSnapshot } from './snapshot-sender.ts';
@@ -120,12 +120,7 @@ export class PeerLink {
     this.#client = undefined;
   }
   #newClient(): Client {
-    return new Client(grpcTarget(this.#url), this.#options.credentialsFor(this.#url), {
-      'grpc.max_receive_message_length': peerMessageBytesMax,
-      'grpc.max_send_message_length': peerMessageBytesMax,
-      'grpc.enable_retries': 0,
-      'grpc.use_local_subchannel_pool': 1,
-    });
+    return createPeerClient(this.#url, this.#options.credentialsFor(this.#url));
   }
 
   connect(): void {

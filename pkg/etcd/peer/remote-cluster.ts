@@ -1,11 +1,11 @@
-import { Client, type ChannelCredentials } from '@grpc/grpc-js';
+import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { MemberListRequest, MemberListResponse } from '../../generated/grpc/etcd.ts';
 import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import { JoinError, type RemoteCluster } from '../server/join.ts';
 import { codec } from '../wire/codec.ts';
-import { grpcTarget } from '../url-address.ts';
+import { createPeerClient } from './peer-client.ts';
 
 const memberListMethod: UnaryMethod<MemberListRequest, MemberListResponse> = {
   path: '/etcdserverpb.Cluster/MemberList',
@@ -35,10 +35,7 @@ export async function fetchRemoteCluster({
 }: RemoteClusterOptions): Promise<RemoteCluster> {
   const failures: string[] = [];
   const requested = urls.map(async (url) => {
-    const client = new Client(grpcTarget(url), credentialsFor(url), {
-      'grpc.use_local_subchannel_pool': 1,
-      'grpc.enable_retries': 0,
-    });
+    const client = createPeerClient(url, credentialsFor(url));
     try {
       const deadline = new Date(clock.nowMs() + responseMaxMs);
       return remoteClusterOf(await callPeer(client, memberListMethod, { linearizable: isAgreed }, deadline));
