@@ -66,13 +66,6 @@ const warned: readonly AcceptedFlag[] = [
   ['experimental-bootstrap-defrag-threshold-megabytes', 'int', '0', inMemory],
   ['bootstrap-defrag-threshold-megabytes', 'int', '0', inMemory],
   ['experimental-stop-grpc-service-on-defrag', 'bool', 'false', inMemory],
-  [
-    'experimental-peer-skip-client-san-verification',
-    'bool',
-    'false',
-    'peer addresses are not verified against their certificates',
-  ],
-  ['peer-skip-client-san-verification', 'bool', 'false', 'peer addresses are not verified against their certificates'],
   ['experimental-distributed-tracing-address', 'string', 'localhost:4317', noTracing],
   ['distributed-tracing-address', 'string', 'localhost:4317', noTracing],
   ['experimental-distributed-tracing-service-name', 'string', 'etcd', noTracing],
@@ -121,14 +114,6 @@ const refused: readonly AcceptedFlag[] = [
   ['proxy', 'string', 'off', 'proxy mode is not supported'],
   ['auto-tls', 'bool', 'false', 'use --cert-file and --key-file'],
   ['peer-auto-tls', 'bool', 'false', 'use --peer-cert-file and --peer-key-file'],
-  ['peer-client-cert-file', 'string', '', '--peer-cert-file is used for both server and client'],
-  ['peer-client-key-file', 'string', '', '--peer-key-file is used for both server and client'],
-  [
-    'peer-crl-file',
-    'string',
-    '',
-    'exclude revoked peers with another --peer-trusted-ca-file or --peer-cert-allowed-cn',
-  ],
 ];
 
 export const acceptedFlags: AcceptedFlags = { warned, refused };

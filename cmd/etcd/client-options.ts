@@ -30,37 +30,6 @@ export const clientOptions: readonly OptionRow[] = [
     default: '20s',
     description: 'Time without a response to a ping after which the connection is closed.',
   },
-  {
-    name: 'client-crl-file',
-    group: 'Security',
-    type: 'string',
-    description: 'Revocation list for client certificates, as PEM or DER.',
-  },
-  {
-    name: 'client-cert-allowed-hostname',
-    group: 'Security',
-    type: 'list',
-    description: 'Serve only clients whose certificate is valid for one of these host names or addresses.',
-  },
-  {
-    name: 'cipher-suites',
-    group: 'Security',
-    type: 'list',
-    description: 'TLS 1.2 cipher suites for clients, by their TLS_... names.',
-  },
-  {
-    name: 'tls-min-version',
-    group: 'Security',
-    type: 'string',
-    default: 'TLS1.2',
-    description: 'Lowest TLS version for clients: TLS1.2 or TLS1.3.',
-  },
-  {
-    name: 'tls-max-version',
-    group: 'Security',
-    type: 'string',
-    description: 'Highest TLS version for clients: TLS1.2 or TLS1.3.',
-  },
   { name: 'cors', group: 'Security', type: 'list', default: '*', description: 'Origins allowed by CORS.' },
   {
     name: 'host-whitelist',

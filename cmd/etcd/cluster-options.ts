@@ -91,16 +91,6 @@ export const clusterOptions: readonly OptionRow[] = [
     description: 'Deprecated name of the flag without "experimental-".',
   },
   {
-    name: 'peer-cert-allowed-cn',
-    type: 'list',
-    description: 'Accept only peers whose certificate has one of these common names.',
-  },
-  {
-    name: 'peer-cert-allowed-hostname',
-    type: 'list',
-    description: 'Accept only peers whose certificate is valid for one of these host names or addresses.',
-  },
-  {
     name: 'feature-gates',
     type: 'list',
     description: 'InitialCorruptCheck and CompactHashCheck, as Name=true; others have no effect.',

@@ -5,7 +5,7 @@ import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { hostFeature, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { memberConfig, unenforcedCaWarnings, type MemberConfig } from '../../pkg/etcd/config.ts';
+import { memberConfig, unprotectedPortWarnings, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';
 import { gatherFlags } from './command-line.ts';
 import { etcdOptions } from './options.ts';
@@ -40,12 +40,22 @@ describe('flags', () => {
     expect(grpcTarget('http://[::1]:80')).toBe('[::1]:80');
     expect(() => configOf(['--listen-client-urls=http://[::1]'])).toThrow('is not http(s)://host:port');
   });
-  test.each(['--', '--peer-'])('%strusted-ca-file is reported unless certificates are required', (prefix) => {
-    const caFlag = `${prefix}trusted-ca-file=/ca`;
-    const authFlag = `${prefix}client-cert-auth`;
-    expect(unenforcedCaWarnings(configOf([caFlag]).config)).toEqual([expect.stringContaining(`add ${authFlag}`)]);
-    expect(unenforcedCaWarnings(configOf([caFlag, authFlag]).config)).toEqual([]);
+  test.each(['--', '--peer-'])('%strusted-ca-file is reported for a URL without TLS', (prefix) => {
+    const { config } = configOf([`${prefix}trusted-ca-file=/ca`]);
+    expect(unprotectedPortWarnings(config)).toEqual([expect.stringContaining('without a certificate; use https')]);
   });
+  test('limit the TLS of clients and peers alike', () => {
+    const { config } = configOf(['--tls-max-version=TLS1.2', '--cipher-suites=TLS_RSA_WITH_AES_256_CBC_SHA']);
+    expect(config.clientTls.protocol).toEqual({ minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2', ciphers: 'AES256-SHA' });
+    expect(config.peerTls.protocol).toEqual(config.clientTls.protocol);
+  });
+  test.each(['--', '--experimental-'])(
+    "%speer-skip-client-san-verification ends the check of peers' addresses",
+    (prefix) => {
+      expect(configOf([]).config.peerTls.verifiesAddress).toBe(true);
+      expect(configOf([`${prefix}peer-skip-client-san-verification`]).config.peerTls.verifiesAddress).toBe(false);
+    },
+  );
   test('may have a single dash, as in Go', () => {
     expect(configOf(['-bcrypt-cost', '5', '-pre-vote=false']).config).toMatchObject({
       client: { bcryptCost: 5 },
@@ -71,8 +81,9 @@ describe('flags', () => {
     [['--tls-min-version=TLS1.1'], '--tls-min-version: "TLS1.1"'],
     [['--tls-min-version=TLS1.3', '--tls-max-version=TLS1.2'], 'above'],
     [['--cipher-suites=TLS_NOPE'], '"TLS_NOPE" is not a cipher suite'],
-    [['--client-crl-file=/x'], '--client-crl-file needs --client-cert-auth'],
-    [['--client-cert-allowed-hostname=h'], 'needs --client-cert-auth'],
+    [['--client-crl-file=/x'], '--client-crl-file needs --trusted-ca-file'],
+    [['--client-cert-allowed-hostname=h'], 'needs --trusted-ca-file'],
+    [['--peer-crl-file=/x', '--peer-trusted-ca-file=/ca'], '--peer-crl-file cannot be enforced at http:'],
     [['--bcrypt-cost=3'], '--bcrypt-cost must be from 4 to 31'],
     [['--auto-compaction-mode=never'], '--auto-compaction-mode'],
     [['--auto-compaction-retention=-5h'], '--auto-compaction-retention must not be negative'],

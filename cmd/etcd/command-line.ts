@@ -25,6 +25,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'trusted-ca-file': 'peer-trusted-ca-file',
     'auto-tls': 'peer-auto-tls',
     'crl-file': 'peer-crl-file',
+    'skip-client-san-verification': 'peer-skip-client-san-verification',
     'allowed-cn': 'peer-cert-allowed-cn',
     'allowed-hostname': 'peer-cert-allowed-hostname',
     'allowed-hostnames': 'peer-cert-allowed-hostname',

@@ -4,7 +4,7 @@ import { runMain } from '../../pkg/base/main.ts';
 import { createLogger, type LogLevel } from '../../pkg/base/create-logger.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { memberConfig, unenforcedCaWarnings, type MemberConfig } from '../../pkg/etcd/config.ts';
+import { memberConfig, unprotectedPortWarnings, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { EtcdMember, etcdVersion } from '../../pkg/etcd/member.ts';
 import { TokenError } from '../../pkg/etcd/token/token-error.ts';
 import { gatherFlags } from './command-line.ts';
@@ -56,7 +56,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const { options, config, warnings } = settings;
   const logger = createLogger('etcd', options.string('log-level') as LogLevel);
   for (const warning of warnings) logger.warn({ warning }, 'ignoring a setting that has no effect');
-  for (const warning of unenforcedCaWarnings(config)) logger.warn({ warning }, 'certificates are not required');
+  for (const warning of unprotectedPortWarnings(config)) logger.warn({ warning }, 'certificates are not required');
   // Opening the data directory may also throw an OptionError, when the flags contradict it.
   await runMain(logger, (signal) =>
     new EtcdMember(config, { clock: new SystemClock(), random: new SystemRandom(), logger }).run(signal),

@@ -3,6 +3,7 @@ import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import { acceptedFlags } from './accepted-options.ts';
 import { clientOptions } from './client-options.ts';
 import { clusterOptions } from './cluster-options.ts';
+import { tlsOptions } from './tls-options.ts';
 
 /**
  * The flags of a member. Names and defaults are upstream's, except for snapshot-count and the address family of
@@ -10,6 +11,7 @@ import { clusterOptions } from './cluster-options.ts';
  */
 export const etcdOptions: readonly OptionRow[] = [
   ...grouped('Clustering', clusterOptions),
+  ...grouped('Security', tlsOptions),
   ...clientOptions,
   ...acceptedRows(acceptedFlags),
   {
@@ -65,41 +67,6 @@ export const etcdOptions: readonly OptionRow[] = [
       group: 'Profiling and Monitoring',
       type: 'list',
       description: 'Additional URLs for /health, /livez, /readyz, /metrics and /version.',
-    },
-    { name: 'cert-file', group: 'Security', type: 'string', description: 'Certificate for https client URLs.' },
-    { name: 'key-file', group: 'Security', type: 'string', description: 'Its key.' },
-    {
-      name: 'client-cert-auth',
-      group: 'Security',
-      type: 'bool',
-      default: 'false',
-      description: 'Require client certificates signed by --trusted-ca-file.',
-    },
-    {
-      name: 'trusted-ca-file',
-      group: 'Security',
-      type: 'string',
-      description: 'CA file for verifying client certificates.',
-    },
-    {
-      name: 'peer-cert-file',
-      group: 'Security',
-      type: 'string',
-      description: 'Certificate for peer connections, used for both server and client.',
-    },
-    { name: 'peer-key-file', group: 'Security', type: 'string', description: 'Its key.' },
-    {
-      name: 'peer-client-cert-auth',
-      group: 'Security',
-      type: 'bool',
-      default: 'false',
-      description: 'Require peer certificates signed by --peer-trusted-ca-file.',
-    },
-    {
-      name: 'peer-trusted-ca-file',
-      group: 'Security',
-      type: 'string',
-      description: 'CA file for verifying peer certificates.',
     },
     {
       name: 'snapshot-count',

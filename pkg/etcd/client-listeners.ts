@@ -7,7 +7,7 @@ import type { MemberConfig } from './config.ts';
 import type { PeerTraffic } from './peer/peer-traffic.ts';
 import { listenAt } from './startup-errors.ts';
 import { ClientPort, type ClientPortOptions } from './rpc/client-port.ts';
-import { ServerTls } from './server-tls.ts';
+import { ServerTls } from './tls/server-tls.ts';
 import { addHealthService } from './rpc/health-service.ts';
 import { httpEndpoints } from './rpc/http-endpoints.ts';
 import type { RpcMember } from './rpc/member.ts';
@@ -75,7 +75,7 @@ export async function openClientListeners(
     distinctPorts(urls).map(async ({ url, schemes }) => {
       const port = new ClientPort({
         address: urlAddress(url),
-        ...(schemes.has('https:') ? { tls: new ServerTls(config.clientTls, client.tlsRules) } : {}),
+        ...(schemes.has('https:') ? { tls: new ServerTls(config.clientTls) } : {}),
         isTlsOptional: schemes.has('http:'),
         ...services,
         clock,

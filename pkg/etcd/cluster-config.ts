@@ -22,12 +22,6 @@ export interface ClusterConfig {
   readonly compactHashCheckMs: number;
 }
 
-/** Restricts the certificates of peers, in addition to --peer-trusted-ca-file. */
-export interface PeerCertRule {
-  readonly commonNames: readonly string[];
-  readonly hostnames: readonly string[];
-}
-
 /**
  * Reads the cluster options. Throws OptionError with the name of the flag. Contradictions with the data directory are
  * reported when that is opened.
@@ -111,23 +105,4 @@ function featureGates(options: Options): ReadonlyMap<string, boolean> {
       return [gate, value === 'true'];
     }),
   );
-}
-
-/** Reads the rule for certificates of peers. Throws OptionError when it could not be enforced. */
-export function peerCertRule(
-  options: Options,
-  peerTls: { readonly clientCertAuth: boolean },
-  listen: readonly URL[],
-): PeerCertRule | undefined {
-  const commonNames = options.list('peer-cert-allowed-cn');
-  const hostnames = options.list('peer-cert-allowed-hostname');
-  if (commonNames.length + hostnames.length === 0) return undefined;
-  if (commonNames.length > 0 && hostnames.length > 0)
-    throw new OptionError('--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive');
-  const flag = commonNames.length > 0 ? '--peer-cert-allowed-cn' : '--peer-cert-allowed-hostname';
-  if (!peerTls.clientCertAuth) throw new OptionError(`${flag} needs --peer-client-cert-auth`);
-  const plain = listen.find((url) => url.protocol !== 'https:');
-  if (plain !== undefined)
-    throw new OptionError(`${flag} cannot be enforced at ${plain.origin}; --listen-peer-urls must all be https`);
-  return { commonNames, hostnames };
 }

@@ -2,16 +2,10 @@ import path from 'node:path';
 import { type MemoryLimits, processMemoryLimits } from '../base/memory/memory-limits.ts';
 import { OptionError, type Options } from '../base/options.ts';
 import { clientApiConfig, type ClientApiConfig } from './client-config.ts';
-import { clusterConfig, peerCertRule, type ClusterConfig, type PeerCertRule } from './cluster-config.ts';
+import { clusterConfig, type ClusterConfig } from './cluster-config.ts';
 import type { AutoCompaction } from './server/auto-compaction.ts';
 import type { ServerLimits } from './server/etcd-server.ts';
-
-export interface TlsFiles {
-  readonly certFile: string | undefined;
-  readonly keyFile: string | undefined;
-  readonly trustedCaFile: string | undefined;
-  readonly clientCertAuth: boolean;
-}
+import { plainUrlWarnings, tlsPolicy, type TlsPolicy } from './tls/tls-policy.ts';
 
 export interface MemberConfig {
   readonly name: string;
@@ -27,10 +21,9 @@ export interface MemberConfig {
   readonly listenClientHttpUrls: readonly URL[];
   readonly listenMetricsUrls: readonly URL[];
   readonly advertiseClientUrls: readonly string[];
-  readonly clientTls: TlsFiles;
+  readonly clientTls: TlsPolicy;
   readonly client: ClientApiConfig;
-  readonly peerTls: TlsFiles;
-  readonly peerCertRule: PeerCertRule | undefined;
+  readonly peerTls: TlsPolicy;
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
@@ -47,7 +40,11 @@ const tickMsMax = 300;
 /** Reads the options of a member. Throws OptionError with the name of the flag. */
 export function memberConfig(options: Options, memory = processMemoryLimits()): MemberConfig {
   const name = options.string('name');
-  const config: MemberConfig = {
+  const listenPeerUrls = urls(options, 'listen-peer-urls');
+  const listenClientUrls = urls(options, 'listen-client-urls');
+  const listenClientHttpUrls = urls(options, 'listen-client-http-urls');
+  const listenMetricsUrls = urls(options, 'listen-metrics-urls');
+  return {
     name,
     cluster: clusterConfig(options, name),
     ...raftTimes(options),
@@ -57,15 +54,14 @@ export function memberConfig(options: Options, memory = processMemoryLimits()): 
       options.optional('wal-dir') ?? path.join(options.optional('data-dir') ?? `${name}.etcd`, 'member', 'wal'),
     syncs: !options.bool('unsafe-no-fsync'),
     restoredBumpRevision: notNegative(options, 'restored-bump-revision'),
-    listenPeerUrls: urls(options, 'listen-peer-urls'),
-    listenClientUrls: urls(options, 'listen-client-urls'),
-    listenClientHttpUrls: urls(options, 'listen-client-http-urls'),
-    listenMetricsUrls: urls(options, 'listen-metrics-urls'),
+    listenPeerUrls,
+    listenClientUrls,
+    listenClientHttpUrls,
+    listenMetricsUrls,
     advertiseClientUrls: options.list('advertise-client-urls'),
-    clientTls: tlsFiles(options, ''),
+    clientTls: tlsPolicy(options, 'client', [...listenClientUrls, ...listenClientHttpUrls, ...listenMetricsUrls]),
     client: clientApiConfig(options),
-    peerTls: tlsFiles(options, 'peer-'),
-    peerCertRule: peerCertRule(options, tlsFiles(options, 'peer-'), urls(options, 'listen-peer-urls')),
+    peerTls: tlsPolicy(options, 'peer', listenPeerUrls),
     limits: {
       snapshotCount: options.int('snapshot-count'),
       catchUpEntries: options.int(
@@ -82,8 +78,6 @@ export function memberConfig(options: Options, memory = processMemoryLimits()): 
         : 'experimental-watch-progress-notify-interval',
     ),
   };
-  requireFiles(config);
-  return config;
 }
 
 /**
@@ -129,42 +123,12 @@ function urls(options: Options, flag: string): URL[] {
   });
 }
 
-function tlsFiles(options: Options, prefix: string): TlsFiles {
-  return {
-    certFile: options.optional(`${prefix}cert-file`),
-    keyFile: options.optional(`${prefix}key-file`),
-    trustedCaFile: options.optional(`${prefix}trusted-ca-file`),
-    clientCertAuth: options.bool(`${prefix}client-cert-auth`),
-  };
-}
-
-/** In upstream, a CA file alone makes a port require certificates. Returns a warning for each that does not here. */
-export function unenforcedCaWarnings({ clientTls, peerTls }: MemberConfig): string[] {
-  return Object.entries({ '--': clientTls, '--peer-': peerTls })
-    .filter(([, files]) => files.trustedCaFile !== undefined && !files.clientCertAuth)
-    .map(([prefix]) => `${prefix}trusted-ca-file admits callers without a certificate; add ${prefix}client-cert-auth`);
-}
-
-function requireFiles(config: MemberConfig): void {
-  const check = (secure: boolean, files: TlsFiles, prefix: string): void => {
-    if (!secure) return;
-    if (files.certFile === undefined || files.keyFile === undefined)
-      throw new OptionError(`https URLs need --${prefix}cert-file and --${prefix}key-file`);
-    if (files.clientCertAuth && files.trustedCaFile === undefined)
-      throw new OptionError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
-  };
-  check(
-    [...config.listenClientUrls, ...config.listenClientHttpUrls, ...config.listenMetricsUrls].some(
-      (url) => url.protocol === 'https:',
-    ),
-    config.clientTls,
-    '',
-  );
-  check(
-    config.listenPeerUrls.some((url) => url.protocol === 'https:'),
-    config.peerTls,
-    'peer-',
-  );
+/** Returns a warning for each port that gives access to the data without the certificates that the flags ask for. */
+export function unprotectedPortWarnings(config: MemberConfig): string[] {
+  return [
+    ...plainUrlWarnings(config.clientTls, [...config.listenClientUrls, ...config.listenClientHttpUrls]),
+    ...plainUrlWarnings(config.peerTls, config.listenPeerUrls),
+  ];
 }
 
 function autoCompaction(options: Options): AutoCompaction {

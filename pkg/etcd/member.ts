@@ -13,7 +13,8 @@ import { collectWhenMemberIdle } from './idle-collection.ts';
 import { removedMarker, resolveIdentity } from './identity.ts';
 import { peerMessageBytesMax, type PeerIdentity } from './wire/definitions.ts';
 import { fetchPeerHash } from './peer/peer-hash.ts';
-import { dialPeer, PeerPort, peerCredentials } from './peer/peer-port.ts';
+import { dialPeer, peerCredentials } from './peer/dial-peer.ts';
+import { PeerPort } from './peer/peer-port.ts';
 import { addPeerService } from './peer/peer-service.ts';
 import { PeerStreams } from './peer/peer-stream.ts';
 import { PeerTraffic } from './peer/peer-traffic.ts';
@@ -282,7 +283,7 @@ export class EtcdMember implements Runnable {
     addPeerService(grpc, { identity, snapshots, traffic, clock, logger, receive, isRemoved });
     addPeerRpcs(grpc, member);
     const ports = config.listenPeerUrls.map(
-      (url) => new PeerPort({ url, tls: config.peerTls, rule: config.peerCertRule, grpc, streams, clock, logger }),
+      (url) => new PeerPort({ url, tls: config.peerTls, grpc, streams, clock, logger }),
     );
     for (const [i, url] of config.listenPeerUrls.entries()) {
       await listenAt('listen-peer-urls', url, async () => ports[i]?.listen());

@@ -90,26 +90,20 @@ export function clientCertificateError(socket: TLSSocket, ca: Bundle): Error | u
   return chainError(certificate, ca, 'client', Date.now());
 }
 
-/** Returns why the client's certificate is valid for none of the hosts that `flag` lists. An empty list allows all. */
-export function allowedHostError(socket: TLSSocket, hosts: readonly string[], flag: string): string | undefined {
-  const certificate = peerCertificate(socket);
-  const errors = hosts.map((host) => (certificate ? checkServerName(host, certificate)?.message : 'there is none'));
-  if (errors.length === 0 || errors.includes(undefined)) return undefined;
-  return `the certificate is not valid for any of ${flag}: ${errors[0]}`;
-}
-
 /** Disables session resumption, because a resumed session lacks the client's intermediate certificates. */
 export const noResumption = { secureOptions: constants.SSL_OP_NO_TICKET } as const;
+
+export interface VerifiedOptions extends ConnectionOptions {
+  /** A further check of a certificate that `ca` has verified. */
+  readonly checkCertificate?: (certificate: X509Certificate) => Error | undefined;
+}
 
 /**
  * Like `tls.connect`. When the server's certificate is not valid, the socket emits an error instead of `secureConnect`
  * and sends nothing. `name` is the name or address that the certificate must have. Without `ca`, Node.js verifies the
  * chain against its own roots.
  */
-export function connectVerified(
-  requested: ConnectionOptions,
-  name = requested.servername || requested.host,
-): TLSSocket {
+export function connectVerified(requested: VerifiedOptions, name = requested.servername || requested.host): TLSSocket {
   // As in Go, an IP address is verified, but not sent as the server name. Node.js 26 would throw.
   const options = isIP(requested.servername ?? '') === 0 ? requested : { ...requested, servername: '' };
   const { ca, session: _, ...rest } = options;
@@ -125,7 +119,8 @@ export function connectVerified(
     const certificate = peerCertificate(socket);
     const fault =
       chainError(certificate, ca, 'server', Date.now()) ??
-      checkServerName(name ?? 'localhost', certificate as X509Certificate);
+      checkServerName(name ?? 'localhost', certificate as X509Certificate) ??
+      options.checkCertificate?.(certificate as X509Certificate);
     if (fault === undefined) return;
     socket.removeAllListeners('secureConnect');
     socket.once('secureConnect', () => socket.destroy(fault));

@@ -40,6 +40,8 @@ const suites: Readonly<Record<string, string>> = {
   TLS_RSA_WITH_AES_256_GCM_SHA384: 'AES256-GCM-SHA384',
 };
 
+export const cipherSuiteNames: readonly string[] = Object.keys(suites);
+
 /** Throws with the list of valid values. */
 export function tlsLimits(minVersion: string | undefined, cipherSuites: readonly string[]): TlsLimits {
   const version = minVersion === undefined ? undefined : versions[minVersion];
@@ -50,7 +52,7 @@ export function tlsLimits(minVersion: string | undefined, cipherSuites: readonly
   const unknownSuite = cipherSuites.find((name) => suites[name] === undefined);
   if (unknownSuite !== undefined)
     throw new Error(
-      `--tls-cipher-suites: cipher suite ${unknownSuite} is not supported or doesn't exist; valid values: ${Object.keys(suites).join(', ')}`,
+      `--tls-cipher-suites: cipher suite ${unknownSuite} is not supported or doesn't exist; valid values: ${cipherSuiteNames.join(', ')}`,
     );
   return {
     ...(version === undefined ? {} : { minVersion: version }),

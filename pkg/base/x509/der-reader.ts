@@ -16,7 +16,7 @@ export interface DerValue {
 const constructed = 0x20;
 const longTagNumber = 0x1f;
 /** Go's limit for the certificates of a TLS handshake. It bounds the time that parsing takes. */
-const bytesMax = 256 * 1024;
+const certificateBytesMax = 256 * 1024;
 
 const malformed = (reason: string): Error => new Error(`malformed ASN.1: ${reason}`);
 
@@ -38,8 +38,8 @@ function valueAt(der: Buffer, start: number): DerValue {
 }
 
 /** Throws unless the bytes are exactly one value. */
-export function readDer(der: Uint8Array = new Uint8Array()): DerValue {
-  if (der.length > bytesMax) throw malformed('more than 256 KiB');
+export function readDer(der: Uint8Array = new Uint8Array(), bytesMax = certificateBytesMax): DerValue {
+  if (der.length > bytesMax) throw malformed(`more than ${bytesMax / 1024} KiB`);
   const value = valueAt(Buffer.from(der.buffer, der.byteOffset, der.length), 0);
   if (value.bytes.length !== der.length) throw malformed('trailing data');
   return value;

@@ -7,14 +7,15 @@ import type { Message } from '../raft/types.ts';
 import { RunningClock } from '../running-clock.ts';
 import type { PeerIdentity } from '../wire/definitions.ts';
 import { PeerLink } from './peer-link.ts';
-import { dialPeer, PeerPort } from './peer-port.ts';
+import { defaultPeerPolicy } from '../tls/testing/policies.ts';
+import { dialPeer } from './dial-peer.ts';
+import { PeerPort } from './peer-port.ts';
 import { PeerStreams } from './peer-stream.ts';
 import { PeerTraffic } from './peer-traffic.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { until } from '../../base/testing/until.ts';
 
 const clock = new SystemClock();
-const plain = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, clientCertAuth: false };
 const us: PeerIdentity = { clusterId: 0xc1n, memberId: 1n, version: '3.6.8' };
 const heartbeat: Message = {
   type: 'heartbeat',
@@ -133,7 +134,7 @@ class Pair {
       traffic: this.traffic,
       dial: (url) => {
         const attempt = ++this.attempts;
-        return dialPeer(url, plain)
+        return dialPeer(url, defaultPeerPolicy)
           .once('connect', () => {
             this.reached++;
           })
@@ -176,8 +177,7 @@ class Pair {
     this.#grpc = grpc;
     this.#port = new PeerPort({
       url: new URL(`http://127.0.0.1:${this.number}`),
-      tls: plain,
-      rule: undefined,
+      tls: defaultPeerPolicy,
       grpc,
       streams,
       clock,

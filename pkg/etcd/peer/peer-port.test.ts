@@ -1,13 +1,19 @@
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { connect as dial, Socket } from 'node:net';
-import { connect } from 'node:tls';
+import { connect, type ConnectionOptions } from 'node:tls';
 import { Server } from '@grpc/grpc-js';
-import { VirtualClock } from '../../base/clock.ts';
+import { SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger, type Logger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import type { PeerCertRule } from '../cluster-config.ts';
+import { derInteger, sequence, time } from '../../base/x509/der.ts';
+import { defaultPeerPolicy } from '../tls/testing/policies.ts';
+import type { TlsPolicy } from '../tls/tls-policy.ts';
+import { dialPeer, peerCredentials } from './dial-peer.ts';
+import { fetchRemoteCluster } from './remote-cluster.ts';
 import { PeerPort } from './peer-port.ts';
 import type { PeerStreams } from './peer-stream.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
@@ -47,13 +53,25 @@ describe('PeerPort over TLS', () => {
     writeFileSync(file('tls.crt'), pair.certPem);
     writeFileSync(file('tls.key'), pair.keyPem);
   }
-  async function open(rule: PeerCertRule | undefined): Promise<void> {
+  const policy = (rules: Partial<TlsPolicy>): TlsPolicy => ({
+    ...defaultPeerPolicy,
+    certFile: file('tls.crt'),
+    keyFile: file('tls.key'),
+    trustedCaFile: file('ca.crt'),
+    ...rules,
+  });
+  /** Writes a revocation list that expired in 1970. */
+  function revoke(...pairs: KeyPair[]): void {
+    const serials = pairs.map(({ certPem }) => Buffer.from(new X509Certificate(certPem).serialNumber, 'hex'));
+    const entries = serials.map((serial) => sequence(derInteger(serial), time(0)));
+    writeFileSync(file('crl'), sequence(sequence(sequence(), sequence(), time(0), time(1000), sequence(...entries))));
+  }
+  async function open(rules: Partial<TlsPolicy> = {}): Promise<void> {
     clock = new VirtualClock();
     number = await freePort();
     port = new PeerPort({
       url: new URL(`https://127.0.0.1:${number}`),
-      tls: { certFile: file('tls.crt'), keyFile: file('tls.key'), trustedCaFile: file('ca.crt'), clientCertAuth: true },
-      rule,
+      tls: policy(rules),
       grpc: new Server(),
       streams: {} as PeerStreams,
       clock,
@@ -62,7 +80,10 @@ describe('PeerPort over TLS', () => {
     await port.listen();
   }
   /** Returns 'taken' when the server starts HTTP/2. */
-  function call(pair: KeyPair | undefined): Promise<{ readonly end: 'taken' | 'closed'; readonly server: string }> {
+  function call(
+    pair: KeyPair | undefined,
+    options: ConnectionOptions = {},
+  ): Promise<{ readonly end: 'taken' | 'closed'; readonly server: string }> {
     return new Promise((resolve) => {
       let server = '';
       const socket = connect({
@@ -70,6 +91,7 @@ describe('PeerPort over TLS', () => {
         port: number,
         ca: ca.certPem,
         ALPNProtocols: ['h2'],
+        ...options,
         ...(pair === undefined ? {} : { cert: pair.certPem, key: pair.keyPem }),
       });
       const end = (how: 'taken' | 'closed'): void => {
@@ -95,7 +117,7 @@ describe('PeerPort over TLS', () => {
   afterEach(() => port.close());
 
   test('accepts peers from its CA, rejects others, and logs each rejection once', async () => {
-    await open(undefined);
+    await open();
     expect((await call(await leaf('member'))).end).toBe('taken');
     expect((await call(undefined)).end).toBe('closed');
     const stranger = await createCertificate(await createCa('other', notBeforeMs, notAfterMs), {
@@ -109,18 +131,81 @@ describe('PeerPort over TLS', () => {
     expect(lines.filter((line) => line.startsWith('rejected peer connection'))).toHaveLength(1);
   });
   test('by common name', async () => {
-    await open({ commonNames: ['member'], hostnames: [] });
+    await open({ allowedCommonNames: ['member'] });
     expect((await call(await leaf('member'))).end).toBe('taken');
     expect((await call(await leaf('someone'))).end).toBe('closed');
     expect(lines.at(-1)).toContain('the certificate\'s common name \\"someone\\" is not one of --peer-cert-allowed-cn');
   });
   test('by host name', async () => {
-    await open({ commonNames: [], hostnames: ['m1.example'] });
+    await open({ allowedHostnames: ['m1.example'] });
     expect((await call(await leaf('a', ['m0.example', 'm1.example']))).end).toBe('taken');
     expect((await call(await leaf('b', ['m1.other']))).end).toBe('closed');
   });
+  test.each([
+    [true, 'closed'],
+    [false, 'taken'],
+  ])('with verifiesAddress %s, a peer with the certificate of another address is %s', async (verifiesAddress, end) => {
+    await open({ verifiesAddress });
+    const request = { commonName: 'member', ipAddresses: ['192.0.2.1'], notBeforeMs, notAfterMs };
+    expect((await call(await createCertificate(ca, { ...request, usages: ['client auth'] }))).end).toBe(end);
+  });
+  test('serves what a peer has sent during the lookup of its name', async () => {
+    await open();
+    const request = { commonName: 'member', dnsNames: ['localhost'], notBeforeMs, notAfterMs };
+    expect((await call(await createCertificate(ca, { ...request, usages: ['client auth'] }))).end).toBe('taken');
+  });
+  test('follows a revocation list at once, even an expired one, and rejects all if it is unreadable', async () => {
+    const member = await leaf('member');
+    const revoked = await leaf('revoked');
+    revoke();
+    await open({ crlFile: file('crl') });
+    expect((await call(revoked)).end).toBe('taken');
+    revoke(revoked);
+    expect((await call(revoked)).end).toBe('closed');
+    expect((await call(member)).end).toBe('taken');
+    writeFileSync(file('crl'), new X509Certificate(member.certPem).raw);
+    expect((await call(member)).end).toBe('closed');
+    expect(lines.at(-1)).toContain('cannot be read as a revocation list');
+  });
+  test.each([{ minVersion: 'TLSv1.3' }, { ciphers: 'ECDHE-ECDSA-AES256-GCM-SHA384' }] as const)(
+    'enforces %j',
+    async (limit) => {
+      await open({ protocol: { ...defaultPeerPolicy.protocol, ...limit } });
+      const member = await leaf('member');
+      expect((await call(member)).end).toBe('taken');
+      expect((await call(member, { maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' })).end).toBe(
+        'closed',
+      );
+    },
+  );
+
+  const listMembers = (rules: Partial<TlsPolicy>) =>
+    fetchRemoteCluster({
+      urls: [`https://127.0.0.1:${number}`],
+      credentialsFor: (url) => peerCredentials(url, policy(rules)),
+      clock: new SystemClock(),
+      responseMaxMs: 60_000,
+    });
+  test.each<[Partial<TlsPolicy>, string]>([
+    [{ protocol: { minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' } }, 'protocol version'],
+    [{ allowedCommonNames: ['other'] }, '--peer-cert-allowed-cn'],
+    [{ allowedHostnames: ['other'] }, '--peer-cert-allowed-hostname'],
+  ])('outgoing connections enforce %j too', async (rules, error) => {
+    await open({ protocol: { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2' } });
+    await expect(once(dialPeer(`https://127.0.0.1:${number}`, policy(rules)), 'secureConnect')).rejects.toThrow(error);
+    await expect(listMembers(rules)).rejects.toThrow(error);
+  });
+  test('outgoing connections use the separate client certificate', async () => {
+    await open({ allowedCommonNames: ['caller'] });
+    const { certPem, keyPem } = await leaf('caller');
+    const caller = file('caller.pem');
+    writeFileSync(caller, certPem + keyPem);
+    await expect(listMembers({})).rejects.toThrow('UNAVAILABLE');
+    // This port has no services.
+    await expect(listMembers({ clientCertFile: caller, clientKeyFile: caller })).rejects.toThrow('UNIMPLEMENTED');
+  });
   test('uses a renewed certificate for the next connection, but not a partially written one', async () => {
-    await open(undefined);
+    await open();
     const client = await leaf('member');
     expect((await call(client)).server).toBe('first');
     writeFileSync(file('tls.crt'), 'half');
@@ -137,8 +222,7 @@ test('closes a silent connection after 10 seconds', async () => {
   const number = await freePort();
   const port = new PeerPort({
     url: new URL(`http://127.0.0.1:${number}`),
-    tls: { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, clientCertAuth: false },
-    rule: undefined,
+    tls: defaultPeerPolicy,
     grpc: new Server(),
     streams: {} as PeerStreams,
     clock: new VirtualClock(),

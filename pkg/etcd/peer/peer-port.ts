@@ -1,36 +1,24 @@
-import { readFileSync } from 'node:fs';
-import { connect as dialPlain, createServer as createPlain, type Server as NetServer, type Socket } from 'node:net';
-import {
-  createSecureContext,
-  createServer as createTls,
-  type SecureContext,
-  type Server as TlsServer,
-  type TLSSocket,
-} from 'node:tls';
-import { credentials, ServerCredentials, type ChannelCredentials, type Server } from '@grpc/grpc-js';
+import { createServer as createPlain, type Server as NetServer, type Socket } from 'node:net';
+import { createServer as createTls, type Server as TlsServer } from 'node:tls';
+import { ServerCredentials, type Server } from '@grpc/grpc-js';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
-import { certificateUser } from '../../base/crypto/certificate-user.ts';
-import { attempt, errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { listen, stopListening, trackConnections } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
-import type { PeerCertRule } from '../cluster-config.ts';
-import type { TlsFiles } from '../config.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
-import { contextOf, renewalCheckMs, ServerTls, stampOf } from '../server-tls.ts';
+import { renewalCheckMs, ServerTls } from '../tls/server-tls.ts';
+import type { TlsPolicy } from '../tls/tls-policy.ts';
 import { urlAddress } from '../url-address.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
-import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
-import { allowedHostError, connectVerified, peerCertificate } from '../../pki/verify-peer.ts';
 
 /** The limit on logged rejections. */
 const loggedRejectionsMax = 64;
 
 export interface PeerPortOptions {
   readonly url: URL;
-  readonly tls: TlsFiles;
-  readonly rule: PeerCertRule | undefined;
+  readonly tls: TlsPolicy;
   /** Serves gRPC connections. */
   readonly grpc: Server;
   /** Serves connections for Raft messages. */
@@ -64,9 +52,11 @@ export class PeerPort {
   #tlsServer(take: (socket: Socket) => void): NetServer {
     const tls = new ServerTls(this.#options.tls);
     const server = createTls({ ...tls.options(), ...connectionLimits, ALPNProtocols: ['h2'] }, (socket) => {
-      const wrong = tls.rejectionReason(socket) ?? this.#rejection(socket);
-      if (wrong === undefined) take(socket);
-      else this.#reject(socket, wrong);
+      tls.verify(
+        socket,
+        () => take(socket),
+        (reason) => this.#reject(socket, reason),
+      );
     });
     server.on('tlsClientError', (err, socket) => this.#reject(socket, err.message));
     this.#renewLater(server, tls);
@@ -82,15 +72,6 @@ export class PeerPort {
     await closed;
   }
 
-  #rejection(socket: TLSSocket): string | undefined {
-    const { rule } = this.#options;
-    if (rule === undefined) return undefined;
-    const certificate = peerCertificate(socket);
-    const commonName = certificate && attempt(() => certificateUser(certificate).name);
-    if (rule.commonNames.length > 0 && !rule.commonNames.some((name) => name === commonName))
-      return `the certificate's common name "${commonName}" is not one of --peer-cert-allowed-cn`;
-    return allowedHostError(socket, rule.hostnames, '--peer-cert-allowed-hostname');
-  }
   #reject(socket: Socket, reason: string): void {
     const once = `${socket.remoteAddress}/${reason}`;
     if (!this.#rejected.has(once) && this.#rejected.size < loggedRejectionsMax) {
@@ -142,41 +123,4 @@ function sniff(socket: Socket, raft: () => void, grpc: () => void): void {
     }
   };
   socket.on('data', take);
-}
-
-/** Returns the credentials for gRPC calls to another member. Reads the certificate files and throws when that fails. */
-export function peerCredentials(url: string, files: TlsFiles): ChannelCredentials {
-  if (!url.startsWith('https:')) return credentials.createInsecure();
-  const pem = (file: string | undefined): Buffer | undefined => (file === undefined ? undefined : readFileSync(file));
-  const tls = { ca: pem(files.trustedCaFile), key: pem(files.keyFile), cert: pem(files.certFile) };
-  return verifyingCredentials(new URL(url).hostname.replace(/^\[|\]$/g, ''), tls);
-}
-/**
- * Opens a connection for Raft messages. Throws when the certificate files cannot be read; later errors are events of
- * the socket.
- */
-export function dialPeer(url: string, files: TlsFiles): Socket {
-  const parsed = new URL(url);
-  const address = urlAddress(parsed);
-  if (parsed.protocol !== 'https:') return dialPlain(address);
-  return connectVerified({ ...address, secureContext: dialContext(files), ca: contextOf(files).ca });
-}
-
-/** Cached, because a secure context costs as much as the rest of a connection. */
-const lastContext: { stamp?: string; context?: SecureContext } = {};
-
-function dialContext(files: TlsFiles): SecureContext {
-  const stamp = [files.certFile, files.keyFile, files.trustedCaFile, stampOf(files)].join();
-  const { context } = lastContext;
-  if (context !== undefined && lastContext.stamp === stamp) return context;
-  const pem = (name: 'ca' | 'cert' | 'key', file: string | undefined): object =>
-    file === undefined ? {} : { [name]: readFileSync(file) };
-  const options = {
-    ...pem('ca', files.trustedCaFile),
-    ...pem('cert', files.certFile),
-    ...pem('key', files.keyFile),
-    minVersion: 'TLSv1.2',
-  } as const;
-  lastContext.stamp = stamp;
-  return (lastContext.context = createSecureContext(options));
 }

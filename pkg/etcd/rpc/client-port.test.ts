@@ -5,7 +5,7 @@ import { silentLogger } from '../../base/log.ts';
 import { silentClient } from '../../base/testing/silent-client.ts';
 import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { ClientPort } from './client-port.ts';
-import type { ServerTls } from '../server-tls.ts';
+import type { ServerTls } from '../tls/server-tls.ts';
 import { RpcCounters } from './rpc-counters.ts';
 
 /** The initial flow-control window of a connection. */

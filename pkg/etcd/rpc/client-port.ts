@@ -10,7 +10,7 @@ import { listen, stopListening, trackConnections } from '../../base/http/listen.
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
-import { renewalCheckMs, type ServerTls } from '../server-tls.ts';
+import { renewalCheckMs, type ServerTls } from '../tls/server-tls.ts';
 import type { RpcCounters } from './rpc-counters.ts';
 
 /** The first bytes of every HTTP/2 connection, and so of gRPC; HTTP/1.1 never begins with them. */
@@ -70,7 +70,12 @@ export class ClientPort {
         ...connectionLimits,
         ALPNCallback: ({ protocols }) => choose(protocols, options.grpc !== undefined),
       },
-      (socket) => this.#negotiated(socket, tls),
+      (socket) =>
+        tls.verify(
+          socket,
+          () => this.#negotiated(socket),
+          (reason) => this.#reject(socket, reason),
+        ),
     );
     server.on('tlsClientError', (err: Error & { readonly code?: string }, socket) => {
       options.logger.debug({ address: socket.remoteAddress, err: err.message }, 'client TLS handshake failed');
@@ -118,14 +123,12 @@ export class ClientPort {
       }
     });
   }
-  #negotiated(socket: TLSSocket, tls: ServerTls): void {
+  #reject(socket: TLSSocket, reason: string): void {
+    this.#options.logger.warn({ address: socket.remoteAddress, reason }, 'rejected client connection');
+    socket.destroy();
+  }
+  #negotiated(socket: TLSSocket): void {
     this.#track(socket);
-    const wrong = tls.rejectionReason(socket);
-    if (wrong !== undefined) {
-      this.#options.logger.warn({ address: socket.remoteAddress, reason: wrong }, 'rejected client connection');
-      socket.destroy();
-      return;
-    }
     if (socket.alpnProtocol === 'h2' && this.#options.grpc !== undefined) this.#options.grpc.serve(socket);
     else this.#http.emit('connection', socket);
   }

@@ -235,6 +235,24 @@ describeWith(installed('openssl'))('TLS for clients', () => {
     const range = (endpoint: string, certificate: string): Promise<unknown> =>
       callOnce({ endpoint }, ca, certificate, 'etcdserverpb.KV', 'Range', { key });
 
+    test('a CA file alone requires certificates on every https port', async () => {
+      const metricsEndpoint = `127.0.0.1:${await freePort()}`;
+      await start(`--listen-metrics-urls=https://${metricsEndpoint}`);
+      const read = (name: string): Buffer => readFileSync(ca.file(name));
+      const status = (endpoint: string, pair = {}): Promise<number | undefined> =>
+        new Promise((resolve, reject) => {
+          const options = { ca: read('ca.crt'), agent: false, ...pair };
+          get(`https://${endpoint}/version`, options, (response) => resolve(response.resume().statusCode)).on(
+            'error',
+            reject,
+          );
+        });
+      for (const endpoint of [member.endpoint, metricsEndpoint]) {
+        expect(await status(endpoint, { cert: read('root.crt'), key: read('root.key') })).toBe(200);
+        await expect(status(endpoint)).rejects.toThrow();
+      }
+    });
+
     test('reads a revocation list in DER', async () => {
       await start('--client-cert-auth', `--client-crl-file=${ca.file('crl.der')}`);
       await expect(range(member.endpoint, 'root')).resolves.toHaveProperty('header');
