@@ -49,7 +49,7 @@ export async function resolveIdentity(options: IdentityOptions): Promise<MemberI
   const marker = removedMarker(dataDirectory);
   if (files.exists(marker) && !cluster.forceNewCluster)
     throw new RemovedError(
-      `the member has been permanently removed from the cluster (as ${marker} records); add a new member and start it with an empty --data-dir`,
+      `the member has been permanently removed from the cluster (as ${marker} records); add a new member and start it with a new --data-dir`,
     );
   await takeOverDirectory(options);
   const initialMembers = initialMembersOf(cluster.initialCluster, cluster.token);

@@ -1,13 +1,15 @@
 import path from 'node:path';
 import { OptionError } from '../../base/options.ts';
 import { plainConf, type Entry, type HardState } from '../raft/types.ts';
+import { bootstrapMarkerFile } from '../server/bootstrap-marker.ts';
 import { identityInLog } from '../server/bootstrap.ts';
 import type { Member } from '../snapshot/membership.ts';
 import { DatabaseFormat, decodeDatabase } from '../snapshot/database-format.ts';
 import type { MemberState } from '../snapshot/member-state.ts';
 import { snapshotName, snapshotSource } from '../snapshot/snapshot-directory.ts';
 import type { FileSystem } from '../wal/file-system.ts';
-import { readSegments } from '../wal/wal-reader.ts';
+import { beginsWithFrame, headerBytes } from '../wal/frame.ts';
+import { listSegments, readSegments } from '../wal/wal-reader.ts';
 import { replay, type WalIdentity } from '../wal/wal-replay.ts';
 import { isUpstreamLog, readUpstreamLog } from './upstream-log.ts';
 import { membersAt } from './upstream-members.ts';
@@ -26,28 +28,32 @@ export interface FoundData {
   readonly isFresh: boolean;
 }
 
-/** Returns the format of a data directory; undefined when it contains no member's data. */
+/**
+ * Returns the format of a data directory; undefined when it contains no member's data. The log decides, and then the
+ * files that only Coxswain writes. member/snap/db comes last, because upstream's tools create it in any directory.
+ */
 export function formatIn(
   files: FileSystem,
   dataDirectory: string,
   walDirectory = walOf(dataDirectory),
 ): 'ours' | 'upstream' | undefined {
-  if (files.exists(databaseOf(dataDirectory)) || isUpstreamLog(files, walDirectory)) return 'upstream';
-  const has = (directory: string, name: RegExp): boolean => files.list(directory).some((one) => name.test(one));
-  return has(walDirectory, /\.wal$/) ||
-    has(path.join(dataDirectory, 'member', 'snap'), /^[0-9a-f]{16}-[0-9a-f]{16}\.db$/)
-    ? 'ours'
-    : undefined;
+  if (isUpstreamLog(files, walDirectory)) return 'upstream';
+  const segments = listSegments(files, walDirectory);
+  const hasOwnLog = segments.some((segment) => beginsWithFrame(files.read(segment.path, 0, headerBytes)));
+  const snapshotNames = files.list(path.join(dataDirectory, 'member', 'snap'));
+  if (hasOwnLog || snapshotNames.some((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.db$/.test(name))) return 'ours';
+  if (files.exists(databaseOf(dataDirectory)) && !files.exists(bootstrapMarkerFile(dataDirectory))) return 'upstream';
+  return files.list(walDirectory).some((name) => name.endsWith('.wal')) ? 'ours' : undefined;
 }
 
 export function walOf(dataDirectory: string): string {
   return path.join(dataDirectory, 'member', 'wal');
 }
-function databaseOf(dataDirectory: string): string {
+export function databaseOf(dataDirectory: string): string {
   return path.join(dataDirectory, 'member', 'snap', 'db');
 }
 
-const restoreAgain = 'remove the directory and restore the snapshot again';
+const restoreAgain = 'keep this directory, and restore a snapshot into a new one';
 
 /**
  * Reads a data directory of upstream's etcd. Throws OptionError when its state is incomplete, WalError or SnapshotError
@@ -60,7 +66,7 @@ export function readUpstreamData(files: FileSystem, dataDirectory: string): Foun
     throw new OptionError(`it contains an upstream etcd log without its database, member/snap/db: ${restoreAgain}`);
   if (!isUpstreamLog(files, walDirectory))
     throw new OptionError(
-      `it contains an upstream etcd database without its log, member/wal, because of an incomplete restore or one with --wal-dir; ${restoreAgain}, without --wal-dir`,
+      `it contains an upstream etcd database without its log, member/wal, because of an incomplete restore, a separate --wal-dir or a lost log; copy the log there, or ${restoreAgain}`,
     );
   const state = decodeDatabase(snapshotSource(files, database));
   const log = readUpstreamLog(files, walDirectory, state.mark.index);
@@ -102,7 +108,9 @@ export function readOwnData(files: FileSystem, dataDirectory: string): FoundData
   const walDirectory = walOf(dataDirectory);
   const identity = identityInLog(files, walDirectory);
   if (identity === undefined)
-    throw new OptionError(`it contains snapshots without a log, because of an incomplete restore; ${restoreAgain}`);
+    throw new OptionError(
+      `it contains snapshots without a log, because of an incomplete restore or a lost log; ${restoreAgain}`,
+    );
   const { hardState, entries, snapshots } = replay(readSegments(files, walDirectory), identity);
   const newest = snapshots.at(-1);
   if (newest === undefined || (entries.at(-1)?.index ?? 0) > newest.index) {

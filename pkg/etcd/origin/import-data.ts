@@ -9,7 +9,7 @@ import type { InitialMembers } from '../snapshot/membership.ts';
 import { raisedStore, restoredMark, restoredState } from '../snapshot/restore-directory.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
-import { formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData } from './existing-data.ts';
+import { databaseOf, formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData } from './existing-data.ts';
 import { finishInstallation, installMember, type DirectoryFileSystem } from './install.ts';
 import { siblingLayout, readSibling, type Sibling } from './sibling-directories.ts';
 
@@ -42,7 +42,14 @@ async function withDataDirError<T>(dataDirectory: string, work: () => T | Promis
 export async function takeOverDirectory({ config, files, logger, pause }: ImportOptions): Promise<void> {
   const { dataDirectory, walDirectory, name } = config;
   finishInstallation(files, dataDirectory);
-  if (formatIn(files, dataDirectory, walDirectory) !== 'upstream') return;
+  const format = formatIn(files, dataDirectory, walDirectory);
+  if (format === 'ours' && files.exists(databaseOf(dataDirectory))) {
+    logger.warn(
+      { file: databaseOf(dataDirectory) },
+      "ignoring a database that is not part of this member's data; to use a snapshot, restore it into a new directory",
+    );
+  }
+  if (format !== 'upstream') return;
   if (walDirectory !== walOf(dataDirectory))
     throw new OptionError(
       `--wal-dir=${walDirectory}: upstream etcd data can be converted only if its log is in the data directory; restore the snapshot without --wal-dir`,
@@ -78,7 +85,7 @@ export async function takeOverDirectory({ config, files, logger, pause }: Import
       revision: store.revision,
       kept,
     },
-    'converted an upstream etcd data directory; the backup files can be removed',
+    'converted an upstream etcd data directory, and kept its original files',
   );
 }
 
@@ -121,7 +128,7 @@ export async function importFromSiblings(
     rejectSecondImport(files, dataDirectory, place.parent);
     if (foreign !== undefined)
       throw new OptionError(
-        `--data-dir=${dataDirectory} is empty, ${place.parent}/member contains restored data, and ${foreign.dataDirectory} contains data of another cluster: remove the one that should not be used`,
+        `--data-dir=${dataDirectory} is empty, ${place.parent}/member contains restored data, and ${foreign.dataDirectory} contains data of another cluster: move the one that should not be used to another place`,
       );
     if (walDirectory !== walOf(dataDirectory))
       throw new OptionError(

@@ -4,6 +4,7 @@ import { crc32c } from '../mvcc/crc32c.ts';
 import { decodeNumbers } from '../snapshot/key-value.ts';
 import { WalError } from '../wal/errors.ts';
 import type { FileSystem } from '../wal/file-system.ts';
+import { beginsWithFrame, headerBytes } from '../wal/frame.ts';
 import { lacksSector } from '../wal/frame.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
 import { codec } from '../wire/codec.ts';
@@ -53,8 +54,9 @@ export interface UpstreamEntry {
 export function isUpstreamLog(files: FileSystem, directory: string): boolean {
   const first = segmentsIn(files, directory)[0];
   if (first === undefined) return false;
-  const head = files.read(path.join(directory, first), 0, lengthBytes + 2);
-  return head.length === lengthBytes + 2 && head[lengthBytes] === 0x08 && head[lengthBytes + 1] === recordKinds.crc;
+  const head = files.read(path.join(directory, first), 0, headerBytes);
+  // The sequence number of Coxswain's frame can have the same two bytes.
+  return !beginsWithFrame(head) && head[lengthBytes] === 0x08 && head[lengthBytes + 1] === recordKinds.crc;
 }
 
 function segmentsIn(files: FileSystem, directory: string): string[] {

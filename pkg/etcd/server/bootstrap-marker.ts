@@ -24,11 +24,7 @@ export function readBootstrapMarker(files: FileSystem, file: string): BootstrapM
     return { clusterId: idOf(cluster), memberId: idOf(member), walDirectory: String(wal) };
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).syscall !== undefined) throw cause;
-    throw new WalError(
-      'corrupt',
-      `${file} is corrupt: it records which member this directory belongs to; remove that file if you know that the log is complete`,
-      { cause },
-    );
+    throw new WalError('corrupt', `${file} is corrupt: it records which member this directory belongs to`, { cause });
   }
 }
 
@@ -93,7 +89,7 @@ export function assertLogMatchesMarker(
   throw new WalError(
     'corrupt',
     `${walDirectory} has no log, but ${file} shows that this member has run, with its log in ${started.walDirectory}: mount that disk, or set --wal-dir to its previous value. ` +
-      'If the log is lost, remove the member from the cluster (etcdctl member remove), add it again, and start it with --initial-cluster-state=existing and an empty --data-dir; the last member of a cluster is restored from a snapshot',
+      'If the log is lost, remove the member from the cluster (etcdctl member remove), add it again, and start it with --initial-cluster-state=existing and a new --data-dir',
   );
 }
 

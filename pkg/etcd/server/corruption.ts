@@ -62,7 +62,7 @@ export class CorruptionCheck {
     if (different.length > 0) {
       throw new CorruptionError(
         `${this.#server.memberId.toString(16)} found data inconsistency with peers: at revision ${own.revision} its hash is ${own.hash}, but ${different.map((peer) => `${peer.member.toString(16)} has ${peer.hash}`).join(', ')}; ` +
-          'find out which member is wrong ("etcdctl endpoint hashkv"), remove it, and add it again with an empty --data-dir',
+          'find out which member is wrong ("etcdctl endpoint hashkv"), remove it, and add it again with a new --data-dir',
       );
     }
     logger.info({ revision: own.revision, compared: peers.length }, 'initial corruption check passed');

@@ -82,7 +82,7 @@ async function openLog(
     if (!snapshots.isEmpty)
       throw new SnapshotError(
         'corrupt',
-        `${dataDirectory} contains a snapshot that ${directory} does not refer to: an incomplete restore; remove the directory and restore the snapshot again`,
+        `${dataDirectory} contains a snapshot that ${directory} does not refer to, because of an incomplete restore or a lost log`,
       );
     return { wal, state: undefined, restored: await writeInitialEntries(wal, initialMembers) };
   }

@@ -17,7 +17,7 @@ export class JoinError extends CodedError<'unreachable' | 'mismatch' | 'bootstra
 }
 
 const replaceIt =
-  'remove the member from the cluster (etcdctl member remove), add it again (etcdctl member add), and start it with --initial-cluster-state=existing and an empty --data-dir';
+  'remove the member from the cluster (etcdctl member remove), add it again (etcdctl member add), and start it with --initial-cluster-state=existing and a new --data-dir';
 
 function describe(members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[]): string {
   return members

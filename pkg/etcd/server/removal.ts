@@ -72,7 +72,7 @@ export class Removal {
       logger.error({ member: memberId.toString(16), reason }, 'this member has been removed from the cluster');
       this.#reject(
         new RemovedError(
-          `the member has been permanently removed from the cluster (${reason}); start a new one with an empty --data-dir after "member add"`,
+          `the member has been permanently removed from the cluster (${reason}); start a new one with a new --data-dir after "member add"`,
         ),
       );
     });

@@ -201,6 +201,10 @@ export function wasDurable(bytes: Buffer, at: number, sequence: number): boolean
   return false;
 }
 
+export function beginsWithFrame(bytes: Buffer): boolean {
+  return readHeader(bytes, 0) !== undefined;
+}
+
 /** Returns the position of the first valid frame header at or after `from`. */
 export function nextFrameOffset(bytes: Buffer, from: number): number | undefined {
   for (let at = Math.ceil(from / 8) * 8; at + headerBytes <= bytes.length; at += 8) {

@@ -236,7 +236,7 @@ describeReal('never empty where there was data', () => {
         ],
         [
           (member) => rmSync(path.join(member, 'snap', 'db')),
-          /without its database, member\/snap\/db: remove the directory and restore/,
+          /without its database, member\/snap\/db: keep this directory, and restore/,
         ],
         [(member) => writeFileSync(path.join(member, 'snap', 'db'), 'no database'), /not a bbolt database/],
         [
