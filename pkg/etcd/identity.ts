@@ -1,11 +1,10 @@
-import path from 'node:path';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { must } from '../base/assert.ts';
 import { OptionError } from '../base/options.ts';
 import { requireOwnEntry } from './cluster-config.ts';
 import type { MemberConfig } from './config.ts';
 import { fetchRemoteCluster } from './peer/remote-cluster.ts';
-import { assertLogMatchesMarker } from './server/bootstrap-marker.ts';
+import { assertLogMatchesMarker, removedMarker } from './server/bootstrap-marker.ts';
 import { identityInLog } from './server/bootstrap.ts';
 import { RemovedError } from './server/removal.ts';
 import {
@@ -20,8 +19,6 @@ import {
 import { computeMemberId, initialMembersOf, type InitialMembers, type Member } from './snapshot/membership.ts';
 import { importFromSiblings, recordImport, takeOverDirectory, type ImportOptions } from './origin/import-data.ts';
 
-/** Present in the data directory of a member that was removed from its cluster. */
-const removedName = 'removed';
 /** How long an initial member looks for a running cluster that already has it. */
 const bootstrapLookupMs = 1000;
 const joinLookupMs = 5000;
@@ -70,10 +67,6 @@ export async function resolveIdentity(options: IdentityOptions): Promise<MemberI
     throw new OptionError(`--force-new-cluster requires existing data, but ${dataDirectory} has none`);
   requireOwnEntry(cluster, config.name);
   return cluster.initialState === 'existing' ? join(options) : bootstrap(options, initialMembers);
-}
-
-export function removedMarker(dataDirectory: string): string {
-  return path.join(dataDirectory, 'member', removedName);
 }
 
 function urlsOfOthers({ cluster, name }: MemberConfig): string[] {

@@ -10,7 +10,7 @@ import { noMember, type Message } from './raft/types.ts';
 import type { MemberConfig } from './config.ts';
 import { lockMember } from './directory-lock.ts';
 import { collectWhenMemberIdle } from './idle-collection.ts';
-import { removedMarker, resolveIdentity } from './identity.ts';
+import { resolveIdentity } from './identity.ts';
 import { peerMessageBytesMax, type PeerIdentity } from './wire/definitions.ts';
 import { fetchPeerHash } from './peer/peer-hash.ts';
 import { dialPeer, peerCredentials } from './peer/dial-peer.ts';
@@ -28,12 +28,14 @@ import { addPeerRpcs } from './rpc/peer-services.ts';
 import { RpcCounters } from './rpc/rpc-counters.ts';
 import { AtLeader } from './server/leader-forwarding.ts';
 import { runAutoCompaction } from './server/auto-compaction.ts';
+import { removedMarker } from './server/bootstrap-marker.ts';
 import { CorruptionCheck, runCorruptionChecks } from './server/corruption.ts';
 import { openDisk } from './server/disk.ts';
 import { watchDiskSpace } from './server/disk-space.ts';
 import { EtcdServer } from './server/etcd-server.ts';
 import { forceNewCluster } from './server/force-new-cluster.ts';
 import { LeaderLeases } from './server/leader-leases.ts';
+import { MembershipWriter } from './server/membership-file.ts';
 import { publishMember } from './server/publish.ts';
 import { enforceQuotaOnApply } from './server/quota.ts';
 import { RemovedError } from './server/removal.ts';
@@ -45,6 +47,7 @@ import type { Tokens } from './rpc/tokens.ts';
 import { createRules, createTokens } from './optional-services.ts';
 import type { FileSystem } from './wal/file-system.ts';
 import { NodeFileSystem } from './wal/node-file-system.ts';
+import { replaceFile } from './wal/replace-file.ts';
 
 /** The version of etcd whose API this member implements, as reported to clients and peers. */
 export const etcdVersion = '3.6.8';
@@ -116,8 +119,11 @@ export class EtcdMember implements Runnable {
     const ends = [aborted(signal), server.node.failure, server.removal.done];
     let clients: ClientListeners | undefined;
     const jobs: Promise<void>[] = [];
+    const membershipWriter = new MembershipWriter(opened.files, config.dataDirectory, logger);
     try {
       await Promise.race([server.replayLog(), ...ends]);
+      // An interrupted replay has reached only an earlier membership.
+      if (!signal.aborted) server.followMembership((membership) => membershipWriter.save(membership));
       const check = new CorruptionCheck({
         server,
         fetchHash: fetchPeerHash(opened.identity.clusterId, (url) => peerCredentials(url, config.peerTls), clock),
@@ -139,7 +145,10 @@ export class EtcdMember implements Runnable {
       );
       await Promise.race(ends);
     } catch (cause) {
-      if (cause instanceof RemovedError) await markRemoved(opened.files, config.dataDirectory, cause.message);
+      if (cause instanceof RemovedError) {
+        // The member must not start again, even if no other member is reachable then.
+        await replaceFile(opened.files, removedMarker(config.dataDirectory), Buffer.from(`${cause.message}\n`));
+      }
       throw cause;
     } finally {
       if (signal.aborted) await clients?.drain();
@@ -151,7 +160,7 @@ export class EtcdMember implements Runnable {
       peers.grpc.forceShutdown();
       await Promise.all(peers.ports.map((port) => port.close()));
       await server.stop();
-      await Promise.all(jobs);
+      await Promise.all([...jobs, membershipWriter.flush()]);
       await opened.files.close();
     }
   }
@@ -335,20 +344,4 @@ async function transferBeforeStop(server: EtcdServer, clock: Clock): Promise<voi
   const deadline = clock.monotonicMs() + transferMaxMs;
   server.node.transferLeader(best.member);
   while (server.status.leader !== best.member && clock.monotonicMs() < deadline) await sleep(clock, 5);
-}
-
-/**
- * Records the removal in the data directory, so that the member does not start again even if no other member is
- * reachable.
- */
-async function markRemoved(files: FileSystem, dataDirectory: string, reason: string): Promise<void> {
-  const marker = removedMarker(dataDirectory);
-  const file = files.create(marker);
-  await file.append(
-    Buffer.from(`${reason}
-`),
-  );
-  await file.sync();
-  await file.close();
-  files.syncDirectory(path.dirname(marker));
 }

@@ -33,7 +33,7 @@ export async function openMemberFiles<T>(dataDirectory: string, open: () => Prom
     return await open();
   } catch (cause) {
     if (isDamagedData(cause)) {
-      cause.message += `; restore this member from the others, or run "coxswain etcdutl recover --data-dir=${dataDirectory}"`;
+      cause.message += `; restore this member from the others, or run "coxswain etcdutl recover --data-dir=${dataDirectory}", which needs the directories of all members`;
     }
     const reason = fileReasons[codeOf(cause)];
     const { path: file } = cause as NodeJS.ErrnoException;

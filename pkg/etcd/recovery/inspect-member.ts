@@ -1,9 +1,9 @@
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { silentLogger } from '../../base/log.ts';
-import type { LogMark } from '../raft/log.ts';
-import { bootstrapMarkerFile, readBootstrapMarker } from '../server/bootstrap-marker.ts';
+import { bootstrapMarkerFile, readBootstrapMarker, removedMarker } from '../server/bootstrap-marker.ts';
 import { openDisk } from '../server/disk.ts';
+import { readMembershipFile, type MembershipAt } from '../server/membership-file.ts';
 import type { MemberState, SnapshotFormat } from '../snapshot/member-state.ts';
 import { SnapshotDirectory } from '../snapshot/snapshot-directory.ts';
 import { isDamagedData } from '../startup-errors.ts';
@@ -17,8 +17,8 @@ export interface InspectedMember extends SalvagedLog {
   readonly identity: WalIdentity;
   /** The newest readable snapshot. */
   readonly snapshot: MemberState | undefined;
-  /** The end of the consistent history. */
-  readonly last: LogMark;
+  readonly savedMembership: MembershipAt | undefined;
+  readonly hasRemovedMarker: boolean;
   /** The error with which the member refuses to start. */
   readonly damage: string | undefined;
 }
@@ -26,12 +26,11 @@ export interface InspectedMember extends SalvagedLog {
 export interface InspectOptions {
   readonly files: FileSystem;
   readonly format: SnapshotFormat;
-  readonly hasPeers: boolean;
 }
 
-/** Reads all that is usable in the data directory of a stopped member. It changes no more than a start would. */
+/** Reads all that is usable in the data directory of a stopped member. It changes no log and no snapshot. */
 export async function inspectMember(dataDirectory: string, options: InspectOptions): Promise<InspectedMember> {
-  const { files, format, hasPeers } = options;
+  const { files, format } = options;
   const walDirectory = path.join(dataDirectory, 'member', 'wal');
   const marker = attempt(() => readBootstrapMarker(files, bootstrapMarkerFile(dataDirectory)));
   const hasLogElsewhere = marker !== undefined && !marker.walDirectory.endsWith(path.join('member', 'wal'));
@@ -43,14 +42,25 @@ export async function inspectMember(dataDirectory: string, options: InspectOptio
   const directory = path.join(dataDirectory, 'member', 'snap');
   const snapshots = new SnapshotDirectory({ directory, format, files, logger: silentLogger });
   const snapshot = snapshots.salvage();
-  const start = snapshot?.mark ?? { index: 0, term: 0 };
-  const log = salvageLog(files, walDirectory, { snapshot: start, hasPeers });
+  const log = salvageLog(files, walDirectory);
   const identity = log.identity ?? marker;
   if (identity === undefined) {
     throw new Error(`${dataDirectory} has no readable data of Coxswain's etcd; restore a snapshot instead`);
   }
-  const damage = await startupError(dataDirectory, snapshots, identity, files);
-  return { ...log, dataDirectory, identity, snapshot, last: log.entries.at(-1) ?? start, damage };
+  const savedMembership = readMembershipFile(files, dataDirectory);
+  const commit = Math.max(log.commit, snapshots.newestIndex, savedMembership?.index ?? 0);
+  const lastIndexInLog = Math.max(log.commit, log.entries.at(-1)?.index ?? 0);
+  return {
+    ...log,
+    dataDirectory,
+    identity,
+    snapshot,
+    savedMembership,
+    commit,
+    isEndUnreadable: log.isEndUnreadable || commit > lastIndexInLog,
+    hasRemovedMarker: files.exists(removedMarker(dataDirectory)),
+    damage: await startupError(dataDirectory, snapshots, identity, files),
+  };
 }
 
 async function startupError(
@@ -60,7 +70,7 @@ async function startupError(
   files: FileSystem,
 ): Promise<string | undefined> {
   const initialMembers = { clusterId: identity.clusterId, members: [] };
-  const options = { identity, initialMembers, files, logger: silentLogger, mayBootstrap: false };
+  const options = { identity, initialMembers, files, logger: silentLogger, mayBootstrap: false, keepsTornTail: true };
   try {
     const { wal } = await openDisk(dataDirectory, snapshots, options);
     await wal.close();

@@ -1,9 +1,11 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../base/assert.ts';
+import { silentLogger } from '../../base/log.ts';
 import { until } from '../../base/testing/until.ts';
 import type { EtcdServer } from '../server/etcd-server.ts';
-import { put, Servers } from '../server/testing/servers.ts';
+import { membershipFile, MembershipWriter } from '../server/membership-file.ts';
+import { memberOf, put, Servers } from '../server/testing/servers.ts';
 import { decodeFrame, type WalFrame } from '../wal/frame.ts';
 import { NodeFileSystem } from '../wal/node-file-system.ts';
 import { recoverCluster } from './recover-cluster.ts';
@@ -42,16 +44,34 @@ async function writeKeys(ids: bigint[], snapshotCount = 1000) {
   for (const id of ids) await servers.stop(id);
 }
 
-/** Leaves zeros in place of a frame, as a skipped write does. */
-function skipWrite(id: bigint, matches: (frame: WalFrame) => boolean) {
+function damageFrame(
+  id: bigint,
+  matches: (frame: WalFrame) => boolean,
+  damage: (rest: Buffer, length: number) => void,
+) {
   const bytes = readFileSync(segment(id));
   for (let offset = 0; ; ) {
     const frame = decodeFrame(bytes, offset);
     if (typeof frame === 'string') throw new Error('no frame matches');
-    if (matches(frame)) return writeFileSync(segment(id), bytes.fill(0, offset, frame.end));
+    if (matches(frame)) {
+      damage(bytes.subarray(offset), frame.end - offset);
+      return writeFileSync(segment(id), bytes);
+    }
     offset = frame.end;
   }
 }
+
+/** Leaves zeros in place of a frame, as a skipped write does. */
+function skipWrite(id: bigint, matches: (frame: WalFrame) => boolean) {
+  damageFrame(id, matches, (rest, length) => rest.fill(0, 0, length));
+}
+
+/** Overwrites the log from within the frame that has this text. */
+function destroyEnd(id: bigint, text: string, byte = 0x5a) {
+  damageFrame(id, hasKey(text), (rest) => rest.fill(byte, 40));
+}
+
+const unreadableEnd: unknown = expect.stringContaining('the end of the log is unreadable');
 
 test('a member returns to the state before a skipped write, at a higher revision, and its files are kept', async () => {
   await writeKeys([1n]);
@@ -60,6 +80,8 @@ test('a member returns to the state before a skipped write, at a higher revision
   const recovery = await recover(1n);
   expect(recovery).toMatchObject({
     lostEntries: 4,
+    unknownLoss: undefined,
+    losesAuthChanges: false,
     recoveredRevision: 7,
     damage: [expect.stringContaining('is damaged')],
   });
@@ -84,14 +106,14 @@ test.each([
 ])('nothing is lost if %s', async (_, snapshotCount, matches) => {
   await writeKeys([1n], snapshotCount);
   skipWrite(1n, matches);
-  expect(await recover(1n)).toMatchObject({ lostEntries: 0 });
+  expect(await recover(1n)).toMatchObject({ lostEntries: 0, unknownLoss: undefined });
   expect(storedKeys(await servers.start(1n))).toEqual(keys);
 });
 
 test('without its log, a member returns to its snapshot', async () => {
   await writeKeys([1n], 8);
   rmSync(segment(1n));
-  expect(await recover(1n)).toMatchObject({ recoveredRevision: 7 });
+  expect(await recover(1n)).toMatchObject({ recoveredRevision: 7, unknownLoss: unreadableEnd });
   expect(storedKeys(await servers.start(1n))).toEqual(keys.slice(0, 6));
 });
 
@@ -100,6 +122,95 @@ test('nothing is replaced if there is nothing to recover from', async () => {
   writeFileSync(segment(1n), 'not a log, and longer than the header of a frame');
   await expect(recover(1n)).rejects.toThrow('restore a backup instead');
   expect(readdirSync(dataDirectory(1n))).toEqual(['member']);
+});
+
+test.each([
+  ['the end of the log is garbage', () => destroyEnd(1n, 'key-6')],
+  ['the newest segment is missing', () => writeFileSync(path.join(segment(1n), '../newest-0000000000000001'), '')],
+])('the loss is unknown if %s', async (_, damage) => {
+  await writeKeys([1n]);
+  damage();
+  expect(await recover(1n)).toMatchObject({ unknownLoss: unreadableEnd, isMembershipInDoubt: true });
+});
+
+test('a torn tail is reported, and left as it is', async () => {
+  await writeKeys([1n]);
+  destroyEnd(1n, 'key-6', 0);
+  const before = readFileSync(segment(1n));
+  const onTornTail = jest.fn();
+  expect(await recoverCluster([dataDirectory(1n)], files, 0, { onTornTail })).toBeUndefined();
+  expect(onTornTail).toHaveBeenCalledWith(dataDirectory(1n));
+  expect(readFileSync(segment(1n)).equals(before)).toBe(true);
+});
+
+test('lost changes of the authentication are reported', async () => {
+  await writeKeys([1n]);
+  await (await servers.start(1n)).propose({ auth_role_add: { name: 'reader' } });
+  await servers.stop(1n);
+  skipWrite(1n, hasKey('key-6'));
+  expect(await recover(1n)).toMatchObject({ losesAuthChanges: true });
+});
+
+describe('after a second member has joined', () => {
+  /** Only the first member writes the membership file. */
+  async function grow({ hasFile = false, shrinksAgain = false } = {}) {
+    await writeKeys([1n]);
+    const first = await servers.start(1n);
+    const writer = new MembershipWriter(files, dataDirectory(1n), silentLogger);
+    if (hasFile) first.followMembership((membership) => writer.save(membership));
+    await first.proposeMemberChange({ kind: 'add', member: { ...memberOf(2n, true), name: '' }, learnersMax: 1 });
+    const second = await servers.start(2n);
+    await first.propose({ cluster_member_attr_set: { member_ID: '2', member_attributes: { name: 'second' } } });
+    await until('the second member to catch up', () => second.appliedIndex === first.appliedIndex);
+    await servers.stop(2n);
+    if (shrinksAgain) await first.proposeMemberChange({ kind: 'remove', id: 2n });
+    await put(first, 'last');
+    await servers.stop(1n);
+    await writer.flush();
+  }
+
+  test.each([
+    ['an earlier entry', 'key-2'],
+    ['the entry that adds it', '10.0.0.2'],
+    ['the entry with its name', 'second'],
+  ])('the first is not recovered alone if %s is damaged', async (_, text) => {
+    await grow();
+    skipWrite(1n, hasKey(text));
+    await expect(recover(1n)).rejects.toThrow('the cluster also has the members');
+    expect(await recover(1n, 2n)).toMatchObject({ lostEntries: 0 });
+  });
+
+  test.each([0x5a, 0])('the membership file remembers it if the rest of the log is filled with %i', async (byte) => {
+    await grow({ hasFile: true });
+    destroyEnd(1n, 'key-2', byte);
+    await expect(servers.start(1n)).rejects.toMatchObject({ code: 'corrupt' });
+    await servers.stop(1n);
+    await expect(recover(1n)).rejects.toThrow('the cluster also has the members second.');
+  });
+
+  test('a damaged membership file is ignored', async () => {
+    await grow({ hasFile: true });
+    const file = membershipFile(dataDirectory(1n));
+    writeFileSync(file, readFileSync(file, 'utf8').replace('"index":', '"index":9'));
+    expect(storedKeys(await servers.start(1n))).toEqual(keys);
+  });
+
+  test('it stays a member although the data goes back', async () => {
+    await grow();
+    for (const id of [1n, 2n]) skipWrite(id, hasKey('key-2'));
+    await recover(1n, 2n);
+    const first = await servers.start(1n);
+    expect(storedKeys(first)).toEqual(keys.slice(0, 2));
+    expect(first.state.membership.get(2n)).toMatchObject({ name: 'second', isLearner: true });
+  });
+
+  test.each(['key-2', '10.0.0.2', 'second'])('its removal counts beyond damage at %s', async (text) => {
+    await grow({ shrinksAgain: true });
+    skipWrite(1n, hasKey(text));
+    await expect(recover(1n, 2n)).rejects.toThrow('was removed from its cluster');
+    await recover(1n);
+    expect((await servers.start(1n)).state.membership.size).toBe(1);
+  });
 });
 
 describe('with three members', () => {
@@ -122,11 +233,28 @@ describe('with three members', () => {
     expect(readdirSync(dataDirectory(1n))).toEqual(['member']);
   });
 
-  test('all members get the longest consistent history', async () => {
+  test('the others are removed on request', async () => {
+    const recovery = await recoverCluster([dataDirectory(1n)], files, 0, { removesMissingMembers: true });
+    expect(recovery).toMatchObject({ removedMembers: ['e2', 'e3'], unknownLoss: expect.stringContaining('missing') });
+    await put(await servers.start(1n), 'alone');
+  });
+
+  test('a copy of a member is rejected', async () => {
+    cpSync(dataDirectory(1n), dataDirectory(4n), { recursive: true });
+    await expect(recover(1n, 2n, 3n, 4n)).rejects.toThrow('belong to the same member');
+  });
+
+  test('the logs fill the gaps of each other', async () => {
     skipWrite(2n, hasKey('key-7'));
-    skipWrite(3n, hasKey('key-4'));
-    await recover(1n, 2n, 3n);
-    await expectOnAllMembers(keys.slice(0, 7));
+    destroyEnd(3n, 'key-4');
+    expect(await recover(1n, 2n, 3n)).toMatchObject({ lostEntries: 0, unknownLoss: undefined });
+    await expectOnAllMembers(keys);
+  });
+
+  test('the loss is unknown if a majority has lost the end of its log', async () => {
+    destroyEnd(2n, 'key-7');
+    destroyEnd(3n, 'key-4');
+    expect(await recover(1n, 2n, 3n)).toMatchObject({ unknownLoss: unreadableEnd });
   });
 
   test.each([2n, 3n, 1n])('a recovery that fails at member %s can be repeated', async (id) => {
@@ -137,7 +265,8 @@ describe('with three members', () => {
     });
     await expect(recover(1n, 2n, 3n)).rejects.toThrow('the disk is full');
     failing.mockRestore();
-    await recover(1n, 2n, 3n);
+    const unknownLoss: unknown = id === 2n ? undefined : expect.stringContaining('an interrupted recovery');
+    expect(await recover(1n, 2n, 3n)).toMatchObject({ unknownLoss });
     await expectOnAllMembers(keys);
   });
 });

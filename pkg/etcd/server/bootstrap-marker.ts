@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { WalError } from '../wal/errors.ts';
 import { isDiskFull, type FileSystem } from '../wal/file-system.ts';
+import { replaceFile } from '../wal/replace-file.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
 
 /**
@@ -14,6 +15,11 @@ export interface BootstrapMarker extends WalIdentity {
 /** Returns the path of the marker in a member's data directory. */
 export function bootstrapMarkerFile(dataDirectory: string): string {
   return path.join(dataDirectory, 'member', 'begun');
+}
+
+/** Returns the path of the file that a member leaves when it is removed from its cluster. */
+export function removedMarker(dataDirectory: string): string {
+  return path.join(dataDirectory, 'member', 'removed');
 }
 
 /** Returns undefined if there is no marker. Throws WalError corrupt if it cannot be parsed. */
@@ -40,30 +46,15 @@ export async function writeBootstrapMarker(files: FileSystem, file: string, reco
     known.walDirectory === record.walDirectory
   )
     return;
-  const temporary = `${file}.tmp`;
   const content = {
     member: record.memberId.toString(16),
     cluster: record.clusterId.toString(16),
     wal: record.walDirectory,
   };
   try {
-    await writeWhole(files, temporary, Buffer.from(`${JSON.stringify(content)}\n`));
+    await replaceFile(files, file, Buffer.from(`${JSON.stringify(content)}\n`));
   } catch (cause) {
     if (!isDiskFull(cause)) throw cause;
-    files.remove(temporary);
-    return;
-  }
-  files.rename(temporary, file);
-  files.syncDirectory(path.dirname(file));
-}
-
-async function writeWhole(files: FileSystem, file: string, bytes: Buffer): Promise<void> {
-  const out = files.create(file);
-  try {
-    await out.append(bytes);
-    await out.sync();
-  } finally {
-    await out.close();
   }
 }
 

@@ -6,9 +6,10 @@ import type { SnapshotDirectory } from '../snapshot/snapshot-directory.ts';
 import { WalError } from '../wal/errors.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { Wal, walExists } from '../wal/wal.ts';
-import type { WalIdentity } from '../wal/wal-replay.ts';
+import type { WalContent, WalIdentity } from '../wal/wal-replay.ts';
 import { bootstrapMarkerFile, assertLogMatchesMarker, writeBootstrapMarker } from './bootstrap-marker.ts';
 import { bootstrapState, identityInLog } from './bootstrap.ts';
+import { membershipFile, readMembershipFile } from './membership-file.ts';
 import type { InitialMembers } from '../snapshot/membership.ts';
 
 export interface OpenedDisk {
@@ -29,6 +30,8 @@ export interface DiskOptions {
   /** The directory of the log, if it is not in the data directory. */
   readonly walDirectory?: string | undefined;
   readonly segmentBytes?: number;
+  /** See WalOptions. */
+  readonly keepsTornTail?: boolean;
 }
 
 /**
@@ -59,6 +62,7 @@ async function openLog(
     directory,
     identity: options.identity,
     files,
+    keepsTornTail: options.keepsTornTail,
     ...(options.segmentBytes === undefined ? {} : { segmentBytes: options.segmentBytes }),
   };
   if (!walExists(files, directory)) {
@@ -73,6 +77,7 @@ async function openLog(
   }
   let state: MemberState | undefined;
   const { wal, content } = await Wal.open(walOptions, (log) => {
+    requireAppliedEntries(files, dataDirectory, log);
     state = snapshots.loadNewest(log.snapshots);
   });
   const snapshot = state?.mark ?? { index: 0, term: 0, conf: plainConf([]) };
@@ -109,6 +114,17 @@ async function openLog(
     'member restored from disk',
   );
   return { wal, state, restored: { hardState: content.hardState, snapshot, entries } };
+}
+
+/** An end that has turned into zeros looks like a torn tail. A member that started anyway could forget its peers. */
+function requireAppliedEntries(files: FileSystem, dataDirectory: string, { entries, snapshots }: WalContent): void {
+  const lastIndex = Math.max(entries.at(-1)?.index ?? 0, ...snapshots.map(({ index }) => index));
+  const appliedIndex = readMembershipFile(files, dataDirectory)?.index ?? 0;
+  if (appliedIndex <= lastIndex) return;
+  throw new WalError(
+    'corrupt',
+    `the log ends at entry ${lastIndex}, but ${membershipFile(dataDirectory)} shows that entry ${appliedIndex} was applied: its end is lost`,
+  );
 }
 
 /** Writes the first entries of a new log. */

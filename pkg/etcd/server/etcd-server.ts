@@ -21,6 +21,7 @@ import type { Caller, ReplicatedRules, Sessions } from './access-rules.ts';
 import type { OpenedDisk } from './disk.ts';
 import { EtcdError } from '../wire/errors.ts';
 import { decodeMemberChange, encodeMemberChange, encodeMemberChanges } from './member-change.ts';
+import type { MembershipAt } from './membership-file.ts';
 import { keepLeases } from './lease-upkeep.ts';
 import { LinearizableReads } from './linearizable-reads.ts';
 import { Membership, type InitialMembers, type MemberChange } from '../snapshot/membership.ts';
@@ -117,6 +118,7 @@ export class EtcdServer implements NodeListener {
   readonly durations: DurationListeners = { onSync: () => undefined, onSnapshot: () => undefined };
   /** Called after an entry has added a version or a lease, whichever member proposed it. */
   onGrowth: () => void = () => undefined;
+  #onMembership: (membership: MembershipAt) => void = () => undefined;
   /** The ids in response headers, as text, because converting a bigint is slow. */
   readonly #ids: Required<Pick<ResponseHeader, 'cluster_id' | 'member_id'>>;
   readonly #proposals: Proposals;
@@ -210,6 +212,11 @@ export class EtcdServer implements NodeListener {
     // The rest of the log may have been acknowledged just before a crash. An election commits it.
     this.node.hastenElection(0);
     await this.#reads.waitForIndex(this.options.disk.restored.entries.at(-1)?.index ?? 0);
+  }
+  /** Calls `listener` now, and after each change of the members or their names. */
+  followMembership(listener: (membership: MembershipAt) => void): void {
+    this.#onMembership = listener;
+    this.#reportMembership();
   }
   async stop(): Promise<void> {
     this.#stopped = true;
@@ -384,6 +391,7 @@ export class EtcdServer implements NodeListener {
       applyRequest(this.state, request, this.options.clock.monotonicMs(), this.#appliedIndex, this.options.sessions),
     );
     if (this.state.store.counts.puts > puts || request.lease_grant !== undefined) this.onGrowth();
+    if (request.cluster_member_attr_set !== undefined) this.#reportMembership();
     // Early builds of 1.36.0 cannot apply this request, so take a snapshot that includes its effect.
     if (request.raise_revision !== undefined) this.#startSnapshot();
   }
@@ -420,7 +428,12 @@ export class EtcdServer implements NodeListener {
   }
   #membersChanged(): void {
     this.#updateTransport();
+    this.#reportMembership();
     this.removal.membersChanged();
+  }
+  #reportMembership(): void {
+    const { membership } = this.state;
+    this.#onMembership({ index: this.#appliedIndex, members: membership.list(), removed: [...membership.removed] });
   }
   #updateTransport(): void {
     const { membership } = this.state;

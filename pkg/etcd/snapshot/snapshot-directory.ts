@@ -55,6 +55,11 @@ export class SnapshotDirectory {
       .sort((a, b) => a.index - b.index);
   }
 
+  /** The index of the newest file, readable or not; 0 without files. */
+  get newestIndex(): number {
+    return this.#list().at(-1)?.index ?? 0;
+  }
+
   get isEmpty(): boolean {
     return this.#list().length === 0;
   }

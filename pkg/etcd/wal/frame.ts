@@ -207,8 +207,9 @@ export function beginsWithFrame(bytes: Buffer): boolean {
 
 /** Returns the position of the first valid frame header at or after `from`. */
 export function nextFrameOffset(bytes: Buffer, from: number): number | undefined {
-  for (let at = Math.ceil(from / 8) * 8; at + headerBytes <= bytes.length; at += 8) {
-    if (readHeader(bytes, at) !== undefined) return at;
+  const firstByte = magic & 0xff;
+  for (let at = bytes.indexOf(firstByte, from); at >= 0; at = bytes.indexOf(firstByte, at + 1)) {
+    if (at % 8 === 0 && readHeader(bytes, at) !== undefined) return at;
   }
   return undefined;
 }

@@ -18,6 +18,8 @@ export interface WalOptions {
   readonly identity: WalIdentity;
   readonly files: FileSystem;
   readonly segmentBytes?: number;
+  /** For a caller that only checks the log, and appends nothing. */
+  readonly keepsTornTail?: boolean | undefined;
 }
 
 export function walExists(files: FileSystem, directory: string): boolean {
@@ -75,7 +77,10 @@ export class Wal {
     return wal;
   }
 
-  /** Calls `whileSyncing` with the content before it is known to be durable, because a sync takes time. */
+  /**
+   * Calls `whileSyncing` with the content before it is known to be durable, because a sync takes time. If that throws, a
+   * torn tail stays as evidence for the recovery.
+   */
   static async open(
     options: WalOptions,
     whileSyncing: (content: WalContent) => void = () => undefined,
@@ -103,7 +108,6 @@ export class Wal {
       return { wal, content: replay([], options.identity) };
     }
     const content = replay(contents, options.identity);
-    if (last.torn) files.truncate(last.segment.path, last.end);
     wal.#segments = contents.map((one) => one.segment);
     wal.#file = files.openLog(last.segment.path);
     wal.#position = last.end;
@@ -117,6 +121,7 @@ export class Wal {
     } finally {
       await synced;
     }
+    if (last.torn && options.keepsTornTail !== true) files.truncate(last.segment.path, last.end);
     // An early build of 1.36.0, which has no marker, may have written more segments since.
     await recordNewestSegment(files, directory, last.segment.number);
     wal.#adoptSpare();
