@@ -14,10 +14,17 @@ function omitAddressAsServerName(): void {
   Object.assign(tls, { connect: withoutName });
 }
 
+/** etcd3 logs in on a connection without our options, on which grpc-js would send the password to a proxy. */
+function hideProxyVariables(): void {
+  for (const name of ['grpc_proxy', 'https_proxy', 'http_proxy']) delete process.env[name];
+}
+
 export async function main(argv: readonly string[]): Promise<void> {
+  const env = { ...process.env };
+  hideProxyVariables();
   omitAddressAsServerName();
   process.exitCode = await runEtcdctlCommand(argv, {
-    env: process.env,
+    env,
     stdout: (chunk) => void process.stdout.write(chunk),
     stderr: (text) => process.stderr.write(text),
     readStdin: () => buffer(process.stdin),
