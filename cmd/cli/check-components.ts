@@ -16,13 +16,8 @@ import { readFeatures } from '../../pkg/api/features/read-features.ts';
 import { optionRows as apiserverOptions } from '../kube-apiserver/options.ts';
 import { apiSelection } from '../kube-apiserver/runtime-config.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
-import {
-  auditConfig,
-  authenticationConfig,
-  nodePorts,
-  securityWarnings,
-  servingConfig,
-} from '../kube-apiserver/security-config.ts';
+import { securityWarnings } from '../kube-apiserver/security-config.ts';
+import { sharedConfig } from '../kube-apiserver/shared-config.ts';
 import { optionRows as managerOptions } from '../kube-controller-manager/options.ts';
 import { selectedControllers } from '../kube-controller-manager/selected-controllers.ts';
 import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
@@ -58,10 +53,7 @@ function essentialApiWarnings(options: Options): readonly string[] {
 function checkApiserver(options: Options): readonly string[] {
   if (!options.bool('allow-privileged'))
     throw new OptionError('--allow-privileged=false is not supported: use Pod Security Admission');
-  servingConfig(options);
-  authenticationConfig(options);
-  auditConfig(options);
-  nodePorts(options.string('service-node-port-range'));
+  sharedConfig(options);
   try {
     checkPluginNames({
       enable: options.list('enable-admission-plugins'),

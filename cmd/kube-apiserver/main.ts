@@ -1,7 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
-import type { Features } from '../../pkg/api/features/features.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { adoptWhenAvailable, versionRecorder } from '../../pkg/apiserver/downgrade/stored-version.ts';
 import { installedGitVersion } from '../../pkg/base/installed-version.ts';
@@ -28,17 +27,9 @@ import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
 import { optionRows } from './options.ts';
-import { apiSelection } from './runtime-config.ts';
-import {
-  auditConfig,
-  authenticationConfig,
-  authorizationConfig,
-  securityWarnings,
-  nodePorts,
-  proxyClient,
-  servingConfig,
-} from './security-config.ts';
+import { present, proxyClient, securityWarnings } from './security-config.ts';
 import { servingCertificate } from './serving-certificate.ts';
+import { sharedConfig } from './shared-config.ts';
 
 const readText = async (path: string): Promise<string> => decodeText(await readFile(path));
 const listFiles = async (directory: string): Promise<readonly string[]> =>
@@ -78,23 +69,18 @@ async function etcdTls(options: Options): Promise<Pick<ApiServerConfig['etcd'], 
   };
 }
 
-async function readConfig(options: Options, features: Features, nowMs: number): Promise<ApiServerConfig> {
-  const files = {
-    signingKeyFile: options.optional('service-account-signing-key-file'),
-    keySetUri: options.optional('service-account-jwks-uri'),
-  };
+async function readConfig(options: Options, nowMs: number): Promise<ApiServerConfig> {
   const kubelet = {
     certFile: options.optional('kubelet-client-certificate'),
     keyFile: options.optional('kubelet-client-key'),
     caFile: options.optional('kubelet-certificate-authority'),
   };
-  const present = <T extends object>(values: T): { [K in keyof T]?: NonNullable<T[K]> } =>
-    Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as never;
-  const audit = auditConfig(options);
+  const shared = sharedConfig(options);
   if (options.list('etcd-servers').length === 0) throw new OptionError('--etcd-servers is required');
   const advertiseAddress = advertised(options);
   const pair = await servingCertificate(options, advertiseAddress, nowMs);
   return {
+    ...shared,
     bindAddress: options.string('bind-address'),
     port: options.int('secure-port'),
     advertiseAddress,
@@ -109,39 +95,15 @@ async function readConfig(options: Options, features: Features, nowMs: number): 
       compactionIntervalMs: options.durationMs('etcd-compaction-interval'),
       ...(await etcdTls(options)),
     },
-    authentication: authenticationConfig(options),
-    ...authorizationConfig(options),
     ...(await proxyClient(options)),
     ...present({ publicHandler: loadDashboardFiles(__dirname) }),
-    aggregatorToEndpoints: options.bool('enable-aggregator-routing'),
-    ...(audit === undefined ? {} : { audit }),
-    serving: { ...servingConfig(options), ...pair },
-    priorityAndFairness: options.bool('enable-priority-and-fairness'),
-    admission: {
-      enabled: options.list('enable-admission-plugins'),
-      disabled: options.list('disable-admission-plugins'),
-      ...present({ configFile: options.optional('admission-control-config-file') }),
-    },
+    serving: { ...shared.serving, ...pair },
     serviceAccount: {
-      ...present(files),
-      maxExpirationSeconds: options.durationMs('service-account-max-token-expiration') / 1000,
-      extendExpiration: options.bool('service-account-extend-token-expiration'),
+      ...shared.serviceAccount,
+      ...present({ signingKeyFile: options.optional('service-account-signing-key-file') }),
     },
     kubelet: { ...present(kubelet), addressTypes: options.list('kubelet-preferred-address-types') },
     serviceRanges: options.list('service-cluster-ip-range'),
-    nodePorts: nodePorts(options.string('service-node-port-range')),
-    limits: {
-      readsMax: options.int('max-requests-inflight'),
-      writesMax: options.int('max-mutating-requests-inflight'),
-    },
-    eventTtlSeconds: options.durationMs('event-ttl') / 1000,
-    minRequestTimeoutMs: options.int('min-request-timeout') * 1000,
-    tolerationSeconds: {
-      notReady: options.int('default-not-ready-toleration-seconds'),
-      unreachable: options.int('default-unreachable-toleration-seconds'),
-    },
-    ...apiSelection(options),
-    features,
   };
 }
 
@@ -176,10 +138,11 @@ export async function main(argv: readonly string[]): Promise<void> {
   const logger = createLogger('kube-apiserver', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
     const clock = new SystemClock();
-    const { features, warnings } = featureSettings(options);
+    const { warnings } = featureSettings(options);
     for (const warning of [...checkFlags(options), ...warnings]) logger.warn({ warning }, 'flag has no effect');
+    const config = await readConfig(options, clock.nowMs());
+    const { features } = config;
     const metricsFormat = await loadMetricsFormat(features);
-    const config = await readConfig(options, features, clock.nowMs());
     for (const warning of securityWarnings(options, features.version))
       logger.warn({ warning }, 'flag was overridden or ignored');
     const random = new SystemRandom();

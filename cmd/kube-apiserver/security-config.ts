@@ -11,7 +11,7 @@ import { runtimeConfigWarnings } from './runtime-config.ts';
 type Present<T> = { [K in keyof T]?: NonNullable<T[K]> };
 
 /** Removes undefined fields. */
-function present<T extends object>(values: T): Present<T> {
+export function present<T extends object>(values: T): Present<T> {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as Present<T>;
 }
 

@@ -1,4 +1,6 @@
+import { get, type RequestOptions } from 'node:https';
 import { Features } from '../../pkg/api/features/features.ts';
+import { localConfig } from '../../pkg/apiserver/local-config.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
@@ -34,6 +36,40 @@ test("the API server's flags take effect in a control plane in this process", as
     client.close();
     await plane.stop();
   }
+});
+
+test('AlwaysAllow turns anonymous requests off, and TLS has its limits', async () => {
+  const settings = settingsOf('apiserver:authorization-mode=AlwaysAllow', 'apiserver:tls-min-version=VersionTLS13');
+  const plane = await startControlPlane({ controllers: [], scheduler: false }, settings);
+  const anonymousStatus = (tls: RequestOptions = {}) =>
+    new Promise((resolve, reject) => {
+      const options = { ...tls, rejectUnauthorized: false, agent: false };
+      get(`${plane.url}/api/v1/secrets`, options, (response) => resolve(response.resume().statusCode)).on(
+        'error',
+        reject,
+      );
+    });
+  try {
+    expect(await anonymousStatus()).toBe(401);
+    await expect(anonymousStatus({ maxVersion: 'TLSv1.2' })).rejects.toThrow('protocol version');
+  } finally {
+    await plane.stop();
+  }
+});
+
+test.each([
+  [['authorization-mode=RBAC,AlwaysAllow', 'anonymous-auth=true'], false],
+  [['authorization-mode=', 'token-auth-file=/tokens.csv'], false],
+  [['anonymous-auth=false'], false],
+  [['token-auth-file=/tokens.csv'], true],
+])('with %j, anonymous is %s', (flags, anonymous) => {
+  const cluster = { ...localConfig({ cert: '', key: '' }), features: new Features('1.36') };
+  const config = settingsOf(...flags.map((flag) => `apiserver:${flag}`)).apiserver?.(cluster);
+  expect(config?.authentication).toMatchObject({ anonymous, clientCaFile: 'ca.crt' });
+});
+
+test('a flag that a separate process refuses is not ignored', () => {
+  expect(() => settingsOf('apiserver:admission-control=AlwaysDeny')).toThrow('is not supported');
 });
 
 test('the controller manager and the scheduler get only the specified flags', () => {
