@@ -50,9 +50,12 @@ function essentialApiWarnings(options: Options): readonly string[] {
   ];
 }
 
-function checkApiserver(options: Options): readonly string[] {
-  if (!options.bool('allow-privileged'))
-    throw new OptionError('--allow-privileged=false is not supported: use Pod Security Admission');
+function checkApiserver(options: Options, spec: ClusterSpec): readonly string[] {
+  if (!options.bool('allow-privileged') && spec.quick !== true) {
+    throw new OptionError(
+      "--allow-privileged=false is not supported without --quick, because the nodes' network runs in privileged pods; use Pod Security Admission",
+    );
+  }
   sharedConfig(options);
   try {
     checkPluginNames({

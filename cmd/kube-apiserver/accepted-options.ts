@@ -8,8 +8,6 @@ const leases = 'the endpoints of the kubernetes Service always follow the leases
 const noTracing = 'tracing is not supported';
 
 const warned: readonly AcceptedFlag[] = [
-  // Existing clusters may have false, so only the check before creation rejects it.
-  ['allow-privileged', 'bool', 'true', 'privileged containers are always allowed; use Pod Security Admission'],
   ['external-hostname', 'string', '', 'no document contains the host name of this server'],
   ['livez-grace-period', 'duration', '0s', '/livez succeeds from the start'],
   ['shutdown-send-retry-after', 'bool', 'false', 'during shutdown /readyz fails and requests are still served'],

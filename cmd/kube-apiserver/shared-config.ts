@@ -50,6 +50,6 @@ export function sharedConfig(options: Options): SharedConfig {
       unreachable: options.int('default-unreachable-toleration-seconds'),
     },
     ...apiSelection(options),
-    features,
+    features: options.bool('allow-privileged') ? features : features.withoutPrivileged(),
   };
 }

@@ -2,6 +2,7 @@ import { get, type RequestOptions } from 'node:https';
 import { Features } from '../../pkg/api/features/features.ts';
 import { localConfig } from '../../pkg/apiserver/local-config.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
+import type { JsonObject } from '../../pkg/base/json.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
@@ -32,6 +33,34 @@ test("the API server's flags take effect in a control plane in this process", as
       spec: { token: 'secret' },
     });
     expect(review).toMatchObject({ status: { user: { username: 'jane' } } });
+  } finally {
+    client.close();
+    await plane.stop();
+  }
+});
+
+test('--allow-privileged=false applies to pods, templates and ephemeral containers', async () => {
+  const plane = await startControlPlane(
+    { controllers: [], scheduler: false },
+    settingsOf('apiserver:allow-privileged=false', 'apiserver:disable-admission-plugins=ServiceAccount'),
+  );
+  const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
+  const client = connectClient(parseKubeconfig(plane.kubeconfig, { file: 'kubeconfig' }), deps);
+  const write = (method: 'POST' | 'PUT', resource: string, fields: JsonObject) =>
+    client.raw(method, `/api/v1/namespaces/default/${resource}`, { metadata: { name: 'web' }, ...fields });
+  const containers = [{ name: 'web', image: 'nginx' }];
+  const privileged = [{ name: 'root', image: 'nginx', securityContext: { privileged: true } }];
+  const hostProcess = { containers, hostNetwork: true, securityContext: { windowsOptions: { hostProcess: true } } };
+  const error = 'securityContext.privileged: Forbidden: disallowed by cluster policy';
+  try {
+    await expect(write('POST', 'pods', { spec: { containers, initContainers: privileged } })).rejects.toThrow(error);
+    await expect(write('POST', 'podtemplates', { template: { spec: { containers: privileged } } })).rejects.toThrow(
+      error,
+    );
+    await expect(write('POST', 'pods', { spec: hostProcess })).rejects.toThrow('hostProcess containers are disallowed');
+    await write('POST', 'pods', { spec: { containers } });
+    const spec = { containers, ephemeralContainers: privileged };
+    await expect(write('PUT', 'pods/web/ephemeralcontainers', { spec })).rejects.toThrow(error);
   } finally {
     client.close();
     await plane.stop();

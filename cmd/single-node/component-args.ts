@@ -24,7 +24,7 @@ const apiserverFlags: readonly RegExp[] = [
   /^(audit|authentication|authorization|oidc)-/,
   /^(anonymous-auth|api-audiences|token-auth-file)$/,
   /^service-account-(max|extend)-token-expiration$/,
-  /^((enable|disable)-admission-plugins|admission-control-config-file)$/,
+  /^((enable|disable)-admission-plugins|admission-control-config-file|allow-privileged)$/,
   /^default-(not-ready|unreachable)-toleration-seconds$/,
   /^(tls-min-version|tls-cipher-suites)$/,
   /^(max-(mutating-)?requests-inflight|enable-priority-and-fairness|min-request-timeout)$/,

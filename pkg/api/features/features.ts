@@ -16,9 +16,17 @@ export class Features {
    * Undefined if that is older than all supported versions.
    */
   readonly minCompatibilityVersion: KubernetesVersion | undefined;
+  /** The API server's --allow-privileged. Like a gate, it changes the validation of every pod template. */
+  readonly allowsPrivileged: boolean;
   readonly #enabled: ReadonlySet<string>;
   /** Does not validate the overrides. Use `readFeatures` for user input. */
-  constructor(version: KubernetesVersion, overrides: GateOverrides = {}, minCompatibilityVersion?: KubernetesVersion) {
+  constructor(
+    version: KubernetesVersion,
+    overrides: GateOverrides = {},
+    minCompatibilityVersion?: KubernetesVersion,
+    { allowsPrivileged = true } = {},
+  ) {
+    this.allowsPrivileged = allowsPrivileged;
     this.minCompatibilityVersion =
       minCompatibilityVersion ?? kubernetesVersions[kubernetesVersions.indexOf(version) - 1];
     this.version = version;
@@ -34,6 +42,9 @@ export class Features {
   }
   enabled(gate: GateName): boolean {
     return this.#enabled.has(gate);
+  }
+  withoutPrivileged(): Features {
+    return new Features(this.version, this.overrides, this.minCompatibilityVersion, { allowsPrivileged: false });
   }
   /** For changes that upstream made without a gate. */
   atLeast(version: KubernetesVersion): boolean {

@@ -408,7 +408,7 @@ export function validatePodSpec(
     ...dnsErrors(spec, `${field}.dnsConfig`),
     ...gateErrors(spec, field),
     ...spreadErrors(spec.topologySpreadConstraints, `${field}.topologySpreadConstraints`),
-    ...hostProcessErrors(spec, field),
+    ...hostProcessErrors(spec, field, options),
     ...hostUserErrors(spec, field),
     ...hostnameOverrideErrors(spec, field),
     ...nameErrors(spec, field),

@@ -9,7 +9,16 @@ import type {
   WindowsSecurityContextOptions,
 } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
-import { duplicate, invalid, invalidAll, notSupported, optionalOneOf, required, tooLong } from '../../field-errors.ts';
+import {
+  duplicate,
+  forbidden,
+  invalid,
+  invalidAll,
+  notSupported,
+  optionalOneOf,
+  required,
+  tooLong,
+} from '../../field-errors.ts';
 import { internalJson } from '../../internal-json.ts';
 import { checkDns1123Subdomain, rangeMessage } from '../../names.ts';
 import { byteLength } from '../../text.ts';
@@ -193,10 +202,12 @@ export function containerSecurityErrors(
   context: SecurityContext | undefined,
   field: string,
   spec: PodSpec,
-  { allowsSysAdmin }: PodOptions,
+  { allowsSysAdmin, features }: PodOptions,
 ): readonly FieldError[] {
   if (context === undefined) return [];
+  const isDisallowed = context.privileged === true && !features.allowsPrivileged;
   const errors: FieldError[] = [
+    ...(isDisallowed ? [forbidden(`${field}.privileged`, 'disallowed by cluster policy')] : []),
     ...idErrors(context.runAsUser, `${field}.runAsUser`),
     ...idErrors(context.runAsGroup, `${field}.runAsGroup`),
   ];
@@ -224,7 +235,7 @@ export function containerSecurityErrors(
 }
 
 /** Validates Windows host process containers: all containers must be, and the pod must use the host network. */
-export function hostProcessErrors(spec: PodSpec, field: string): readonly FieldError[] {
+export function hostProcessErrors(spec: PodSpec, field: string, { features }: PodOptions): readonly FieldError[] {
   const inherited = spec.securityContext?.windowsOptions?.hostProcess;
   const errors: FieldError[] = [];
   let [all, hosting] = [0, 0];
@@ -253,10 +264,13 @@ export function hostProcessErrors(spec: PodSpec, field: string): readonly FieldE
         'If pod contains any hostProcess containers then all containers must be HostProcess containers',
       ),
     );
-  return spec.hostNetwork === true
-    ? errors
-    : [
-        ...errors,
-        invalid(`${field}.hostNetwork`, false, 'hostNetwork must be true if pod contains any hostProcess containers'),
-      ];
+  if (spec.hostNetwork !== true) {
+    errors.push(
+      invalid(`${field}.hostNetwork`, false, 'hostNetwork must be true if pod contains any hostProcess containers'),
+    );
+  }
+  if (!features.allowsPrivileged) {
+    errors.push(forbidden(field, 'hostProcess containers are disallowed by cluster policy'));
+  }
+  return errors;
 }
