@@ -150,3 +150,7 @@ test('serving flags are parsed, and errors name the flag', () => {
 test.each(['30000', '0-1', '2-1', '1-65536'])('rejects the node port range %s', (range) => {
   expect(() => nodePorts(range)).toThrow('is not a range');
 });
+
+test.each(['--oidc-required-claim=team=a', '--oidc-signing-algs=ES256'])('%s is not ignored beside a file', (flag) => {
+  expect(() => authenticationConfig(given('--authentication-config=f', flag))).toThrow('needs --oidc-issuer-url');
+});

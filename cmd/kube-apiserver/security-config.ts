@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { requestHeaderNames } from '../../pkg/base/flags/control-plane-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
-import { OptionError, type Options } from '../../pkg/base/options.ts';
+import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { AuditConfig } from '../../pkg/apiserver/audit/audit.ts';
 import type { AuditMode } from '../../pkg/apiserver/audit/batch.ts';
 import type { ApiServerConfig, ServingConfig } from '../../pkg/apiserver/config.ts';
@@ -35,6 +35,7 @@ export function authenticationConfig(options: Options): ApiServerConfig['authent
     ...(audiences.length === 0 ? {} : { audiences }),
     bootstrapTokens: options.bool('enable-bootstrap-token-auth'),
     anonymous: options.bool('anonymous-auth') && !allowsEverybody(options),
+    forbidsAnonymous: !options.bool('anonymous-auth'),
     issuers: options.list('service-account-issuer'),
     serviceAccountKeyFiles: options.list('service-account-key-file'),
     serviceAccountLookup: options.bool('service-account-lookup'),
@@ -54,10 +55,9 @@ export function authenticationConfig(options: Options): ApiServerConfig['authent
 function oidc(options: Options): ApiServerConfig['authentication']['oidc'] {
   const issuerUrl = options.optional('oidc-issuer-url');
   if (issuerUrl === undefined) {
-    const stray = ['oidc-client-id', 'oidc-ca-file', 'oidc-groups-claim', 'oidc-username-prefix'].find(
-      (name) => options.has(name) && options.string(name) !== '',
-    );
-    if (stray !== undefined) throw new OptionError(`--${stray} needs --oidc-issuer-url`);
+    const isChanged = (row: OptionRow): boolean => ![row.default, ''].includes(options.string(row.name));
+    const stray = options.given().find((row) => row.name.startsWith('oidc-') && isChanged(row));
+    if (stray !== undefined) throw new OptionError(`--${stray.name} needs --oidc-issuer-url`);
     return undefined;
   }
   return {

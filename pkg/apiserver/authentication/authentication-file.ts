@@ -94,6 +94,15 @@ export function readAuthenticationFile(parsed: unknown, compile: CompileExpressi
   return { issuers, ...(anonymous === undefined ? {} : { anonymous }) };
 }
 
+/** For a server with --anonymous-auth=false, which the file would silently override. */
+export function rejectAnonymous({ anonymous }: AuthenticationFile): void {
+  if (anonymous?.enabled !== true) return;
+  throw bad(
+    'anonymous',
+    'Forbidden: --anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
+  );
+}
+
 function readAnonymous(value: JsonValue | undefined): AuthenticationFile['anonymous'] {
   if (!isJsonObject(value)) return undefined;
   const conditions = jsonObjects(value['conditions']);

@@ -281,6 +281,13 @@ describe('the authentication configuration', () => {
     expect(await anonymous('/api')).toMatchObject({ name: 'system:anonymous' });
   });
 
+  test('the file cannot override --anonymous-auth=false', async () => {
+    const deps = testDeps();
+    deps.files.set('f', config({}, { enabled: true }));
+    const flags = { ...base, anonymous: false, forbidsAnonymous: true, authenticationFile: 'f' };
+    await expect(buildAuthentication(flags, deps)).rejects.toThrow('--anonymous-auth flag cannot be set');
+  });
+
   test('expressions map and validate claims, and validate the user', async () => {
     const deps = testDeps();
     deps.files.set(

@@ -8,6 +8,8 @@ import { TokenUnion, type TokenAuthenticator, type TokenIdentity } from './token
 export interface RemoteIdentityConfig {
   /** --authentication-config; mutually exclusive with `oidc`. */
   readonly authenticationFile?: string;
+  /** --anonymous-auth=false was specified, so the file must not enable anonymous requests. */
+  readonly forbidsAnonymous?: boolean;
   readonly oidc?: OidcOptions;
   /** --authentication-token-webhook-* */
   readonly webhook?: { readonly configFile: string; readonly version: 'v1' | 'v1beta1'; readonly cacheTtlMs: number };
@@ -52,7 +54,7 @@ export async function loadIssuers(
     throw new Error(
       '--authentication-config and the --oidc-* flags are mutually exclusive: move the flags into the file',
     );
-  const [{ OidcAuthenticator }, { issuerOfOptions }, { readAuthenticationFile }] = await Promise.all([
+  const [{ OidcAuthenticator }, { issuerOfOptions }, { readAuthenticationFile, rejectAnonymous }] = await Promise.all([
     import('./oidc.ts'),
     import('./oidc-options.ts'),
     import('./authentication-file.ts'),
@@ -75,6 +77,7 @@ export async function loadIssuers(
     const next = readAuthenticationFile(readYaml(text, rejectRepeatedKeys), (expression, over, result) =>
       compileClaimExpression(expression, over, result, deps.features.version),
     );
+    if (config.forbidsAnonymous === true) rejectAnonymous(next);
     const own = next.issuers.find(({ url }) => config.issuers.includes(url));
     if (own !== undefined)
       throw new Error(`authentication configuration: ${own.url} is the issuer of service account tokens`);
