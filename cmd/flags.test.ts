@@ -1,4 +1,5 @@
 import { checkFlags } from '../pkg/base/flags/check-flags.ts';
+import { emulatedVersionVariable } from '../pkg/base/flags/emulated-version-flag.ts';
 import { parseOptions, type OptionRow, type Options } from '../pkg/base/options.ts';
 import { componentNames } from '../pkg/cluster/config/component-settings.ts';
 import { flagDifferences, recordedFlags } from '../test/support/upstream-flags.ts';
@@ -22,6 +23,31 @@ describe.each(componentNames)('%s', (name) => {
     const defaults = rows.flatMap((row) => (row.default === undefined ? [] : [`--${row.name}=${row.default}`]));
     expect(checkFlags(parse(rows, ...defaults))).toEqual([]);
   });
+});
+
+test.each([
+  ['etcd', /--cipher-suites .*TLS_AES_128_GCM_SHA256/],
+  ['kube-apiserver', /--enable-admission-plugins .*\(NamespaceLifecycle, LimitRanger, .*\).* NodeRestriction/],
+  ['kube-apiserver', /--authorization-mode .*Node, RBAC/],
+  ['kube-controller-manager', /--controllers .* deployment-controller.*\n *Disabled-by-default.* token-cleaner/],
+  ['kube-scheduler', /^ *kube:DRADeviceTaintRules=true\|false \(BETA - default=false\)$/m],
+  ['kubelet', /--tls-cipher-suites .*TLS_AES_128_GCM_SHA256/],
+  ['kubelet', /^ *QOSReserved=true\|false \(ALPHA - default=false\) \(no effect\)$/m],
+  ['kube-proxy', /--feature-gates .*Options in Kubernetes/],
+] as const)('the help of %s lists %s', (name, names) => {
+  let help = '';
+  const write = (text: string) => (help += text);
+  jest.replaceProperty(process, 'env', { [emulatedVersionVariable]: '1.36' });
+  jest.spyOn(process, 'stdout', 'get').mockReturnValue({ write } as never);
+  jest.spyOn(process, 'exit').mockImplementation(() => {
+    throw new Error('exit');
+  });
+  try {
+    expect(() => parse(flagTables[name].rows, '-h')).toThrow('exit');
+  } finally {
+    jest.restoreAllMocks();
+  }
+  expect(help).toMatch(names);
 });
 
 describe('checkFlags', () => {

@@ -1,4 +1,4 @@
-import { cipherSuiteNames } from '../../pkg/base/crypto/tls-limits.ts';
+import { cipherSuiteHelp } from '../../pkg/base/crypto/tls-limits.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 
 /** The flags of the TLS policies for clients and peers. */
@@ -67,7 +67,8 @@ export const tlsOptions: readonly OptionRow[] = [
   {
     name: 'cipher-suites',
     type: 'list',
-    description: `Allow only these cipher suites for clients and peers. Possible values: ${cipherSuiteNames.join(', ')}.`,
+    description: 'Allow only these cipher suites for clients and peers.',
+    names: cipherSuiteHelp,
   },
   {
     name: 'tls-min-version',

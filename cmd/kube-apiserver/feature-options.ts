@@ -1,4 +1,6 @@
 /** The version and feature gate flags that the API server, controller manager and scheduler share. */
+import { featureGateHelp } from '../../pkg/api/features/gate-help.ts';
+import { installedVersion } from '../../pkg/base/installed-version.ts';
 import { readEmulatedVersion, readMinCompatibilityVersion } from '../../pkg/api/features/emulated-version.ts';
 import { readFeatures, type FeatureSettings } from '../../pkg/api/features/read-features.ts';
 import { unrecordedVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
@@ -21,6 +23,7 @@ export const featureRows: readonly OptionRow[] = [
     type: 'map',
     description:
       'Feature gates of the emulated version, as NAME=true|false. Changing a gate that is not implemented causes a warning. Unknown and locked gates are errors.',
+    names: () => featureGateHelp(installedVersion(), 'kube:'),
   },
 ];
 

@@ -1,3 +1,4 @@
+import { admissionPluginHelp } from '../../pkg/apiserver/admission/admission.ts';
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { controlPlaneRows } from '../../pkg/base/flags/control-plane-flags.ts';
@@ -143,8 +144,14 @@ export const optionRows: readonly OptionRow[] = [
     name: 'enable-admission-plugins',
     type: 'list',
     description: 'Admission plugins to enable in addition to the default ones.',
+    names: admissionPluginHelp,
   },
-  { name: 'disable-admission-plugins', type: 'list', description: 'Admission plugins to disable.' },
+  {
+    name: 'disable-admission-plugins',
+    type: 'list',
+    description: 'Admission plugins to disable.',
+    names: admissionPluginHelp,
+  },
   {
     name: 'admission-control-config-file',
     type: 'string',

@@ -1,4 +1,5 @@
 import { featureRows } from './feature-options.ts';
+import { cipherSuiteHelp } from '../../pkg/base/crypto/tls-limits.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 
 const identity: readonly OptionRow[] = [
@@ -254,6 +255,7 @@ const serving: readonly OptionRow[] = [
     name: 'tls-cipher-suites',
     type: 'list',
     description: 'Cipher suites, by their IANA names; default: those of Node.',
+    names: cipherSuiteHelp,
   },
   {
     name: 'tls-sni-cert-key',

@@ -2,6 +2,7 @@ import { featureRows } from '../kube-apiserver/feature-options.ts';
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { acceptedFlags } from './accepted-options.ts';
+import { controllerHelp } from './selected-controllers.ts';
 import { servingRows } from './serving-options.ts';
 import { tuningRows } from './tuning-options.ts';
 
@@ -12,6 +13,7 @@ export const optionRows: readonly OptionRow[] = [
     type: 'list',
     description:
       "Controllers to run: '*' selects all default controllers, 'name' selects one, '-name' excludes one. Names and aliases are upstream's. Default: *.",
+    names: controllerHelp,
   },
   {
     name: 'cloud-provider',

@@ -1,6 +1,11 @@
 import { localControllers } from '../../pkg/addons/cloud/controllers.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { controllers, selectControllers, type ControllerEntry } from '../../pkg/controller/registry.ts';
+import {
+  controllers,
+  selectControllers,
+  unimplementedControllers,
+  type ControllerEntry,
+} from '../../pkg/controller/registry.ts';
 import { ingressActivator } from './ingress-activator.ts';
 
 export function selectedControllers(options: Options): readonly ControllerEntry[] {
@@ -18,4 +23,17 @@ export function selectedControllers(options: Options): readonly ControllerEntry[
   return options.bool('enable-garbage-collector')
     ? chosen
     : chosen.filter(({ name }) => name !== 'garbage-collector-controller');
+}
+
+export function controllerHelp(): string {
+  const names = (rows: readonly { readonly name: string }[]): string =>
+    rows
+      .map(({ name }) => name)
+      .sort()
+      .join(', ');
+  return [
+    `All controllers: ${names([...localControllers, ...controllers, ingressActivator])}`,
+    `Disabled-by-default controllers: ${names(controllers.filter(({ onDemand }) => onDemand === true))}`,
+    `Not implemented: ${unimplementedControllers.join(', ')}`,
+  ].join('\n');
 }

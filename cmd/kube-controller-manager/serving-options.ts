@@ -1,5 +1,5 @@
 /** The flags for the HTTPS port, the client and leader election that the controller managers and the scheduler share. */
-import { tlsLimits, type TlsLimits } from '../../pkg/base/crypto/tls-limits.ts';
+import { cipherSuiteHelp, tlsLimits, tlsVersionHelp, type TlsLimits } from '../../pkg/base/crypto/tls-limits.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import { controlPlaneRows } from '../../pkg/base/flags/control-plane-flags.ts';
@@ -83,8 +83,13 @@ export function servingRows(component: string, port: number): readonly OptionRow
       description: 'Serving certificate; default: a self-signed one that is created at start.',
     },
     { name: 'tls-private-key-file', type: 'string', description: 'Private key of the serving certificate.' },
-    { name: 'tls-min-version', type: 'string', description: 'Oldest TLS version to accept, such as VersionTLS13.' },
-    { name: 'tls-cipher-suites', type: 'list', description: 'Cipher suites to accept, by their IANA names.' },
+    { name: 'tls-min-version', type: 'string', description: 'Oldest TLS version to accept.', names: tlsVersionHelp },
+    {
+      name: 'tls-cipher-suites',
+      type: 'list',
+      description: 'Cipher suites to accept, by their IANA names.',
+      names: cipherSuiteHelp,
+    },
     { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log level; 4 or more for debugging.' },
     ...accessRows,
     ...withoutEffect,

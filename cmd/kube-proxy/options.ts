@@ -1,3 +1,5 @@
+import { featureGateHelp } from '../../pkg/api/features/gate-help.ts';
+import { installedVersion } from '../../pkg/base/installed-version.ts';
 import { acceptedRows, type AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
 import { emulatedVersionVariable } from '../../pkg/base/flags/emulated-version-flag.ts';
@@ -163,6 +165,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'feature-gates',
     type: 'map',
     description: 'Feature gates, as NAME=true|false. A gate that kube-proxy does not check causes a warning.',
+    names: () => featureGateHelp(installedVersion()),
   },
   {
     name: 'emulated-version',

@@ -1,4 +1,7 @@
 /** Upstream's flags that each set one field of KubeletConfiguration. */
+import { featureGateHelp } from '../../pkg/api/features/gate-help.ts';
+import { installedVersion } from '../../pkg/base/installed-version.ts';
+import { cipherSuiteHelp, tlsVersionHelp } from '../../pkg/base/crypto/tls-limits.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 
 /** A type of `OptionRow`, or the name of a syntax that `flag-values.ts` reads. */
@@ -11,7 +14,7 @@ export type FieldFlag = readonly [
   /** The path of the field, with dots. */
   field: string,
   description: string,
-  limits?: Pick<OptionRow, 'range' | 'choices'>,
+  limits?: Pick<OptionRow, 'range' | 'choices' | 'names'>,
 ];
 
 const from = (min: number, max = Infinity): Pick<OptionRow, 'range'> => ({ range: [min, max] });
@@ -28,8 +31,14 @@ const server: readonly FieldFlag[] = [
   ['enable-debugging-handlers', 'bool', 'enableDebuggingHandlers', 'Serve logs, exec, attach and port forwarding.'],
   ['tls-cert-file', 'string', 'tlsCertFile', 'Serving certificate.'],
   ['tls-private-key-file', 'string', 'tlsPrivateKeyFile', 'Private key of the serving certificate.'],
-  ['tls-cipher-suites', 'list', 'tlsCipherSuites', 'Cipher suites to accept, by their IANA names.'],
-  ['tls-min-version', 'string', 'tlsMinVersion', 'Oldest TLS version to accept, such as VersionTLS13.'],
+  [
+    'tls-cipher-suites',
+    'list',
+    'tlsCipherSuites',
+    'Cipher suites to accept, by their IANA names.',
+    { names: cipherSuiteHelp },
+  ],
+  ['tls-min-version', 'string', 'tlsMinVersion', 'Oldest TLS version to accept.', { names: tlsVersionHelp }],
   ['rotate-certificates', 'bool', 'rotateCertificates', 'Renew the client certificate before it expires.'],
   ['rotate-server-certificates', 'bool', 'serverTLSBootstrap', 'Request the serving certificate from the cluster.'],
   ['anonymous-auth', 'bool', 'authentication.anonymous.enabled', 'Accept requests without credentials.'],
@@ -73,6 +82,7 @@ const node: readonly FieldFlag[] = [
     'gates',
     'featureGates',
     'Feature gates, as NAME=true|false. They are merged with those of the file.',
+    { names: () => featureGateHelp(installedVersion()) },
   ],
   ['fail-swap-on', 'bool', 'failSwapOn', 'Fail to start if swap is enabled on the node.'],
   ['fail-cgroupv1', 'bool', 'failCgroupV1', 'Fail to start if the node has cgroup v1.'],

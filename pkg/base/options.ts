@@ -12,6 +12,8 @@ export interface OptionRow {
   /** The default value, as typed on a command line. Without it, the option is unset by default. */
   readonly default?: string;
   readonly description: string;
+  /** Returns a list of valid names, which continues the description. It is called only for --help. */
+  readonly names?: () => string;
   readonly short?: string;
   /** An earlier name of the flag, which still works. */
   readonly formerName?: string;
@@ -152,8 +154,13 @@ export function parseOptions(table: OptionTable, argv: readonly string[]): Optio
       process.exit(err.exitCode === 0 ? 0 : 2);
     });
   if (table.usage !== undefined) command.usage(table.usage);
+  const showsHelp = argv.includes('--help') || argv.includes('-h');
+  // Users search the lists of names with grep, so a flag's description stays on its line in a pipe.
+  if (showsHelp && !process.stdout.isTTY && table.rows.some((row) => row.names !== undefined)) {
+    command.configureHelp({ helpWidth: Infinity });
+  }
   for (const row of table.rows) {
-    command.addOption(commanderOption(row));
+    command.addOption(commanderOption(showsHelp ? withNames(row) : row));
     if (row.formerName !== undefined)
       command.addOption(
         commanderOption({ name: row.name, type: row.type, description: '', hidden: true }, row.formerName),
@@ -169,6 +176,10 @@ export function parseOptions(table: OptionTable, argv: readonly string[]): Optio
     if (value !== undefined) values.set(row.name, typeof value === 'boolean' ? String(value) : value);
   }
   return new Options(new Map(table.rows.map((row) => [row.name, row])), values, command.args);
+}
+
+function withNames(row: OptionRow): OptionRow {
+  return row.names === undefined ? row : { ...row, description: `${row.description} ${row.names()}` };
 }
 
 function attributeName(name: string): string {

@@ -11,7 +11,7 @@ export function knownGateState(name: string, version: KubernetesVersion): GateSt
   return history && gateStateIn(history, version);
 }
 
-function isImplemented(name: string, version: KubernetesVersion): name is GateName {
+export function isImplemented(name: string, version: KubernetesVersion): name is GateName {
   if (!isSwitchable(name)) return false;
   const { implementedSince, betaApi } = switchableGates[name];
   return isAtLeast(version, implementedSince ?? betaApi?.since ?? version);

@@ -88,6 +88,12 @@ const order = [
   'AlwaysDeny',
 ].map((text) => ({ name: text.replace('*', ''), default: text.endsWith('*') }));
 
+export function admissionPluginHelp(): string {
+  const defaults = order.filter((row) => row.default).map(({ name }) => name);
+  const all = order.map(({ name }) => name).sort();
+  return `The default enabled ones are (${defaults.join(', ')}). All plugins: ${all.join(', ')}.`;
+}
+
 const gatedPlugins = [
   { plugin: 'MutatingAdmissionPolicy', gate: 'MutatingAdmissionPolicy' },
   { plugin: 'NodeDeclaredFeatureValidator', gate: 'NodeDeclaredFeatures' },

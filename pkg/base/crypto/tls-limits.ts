@@ -42,6 +42,9 @@ const suites: Readonly<Record<string, string>> = {
 
 export const cipherSuiteNames: readonly string[] = Object.keys(suites);
 
+export const cipherSuiteHelp = (): string => `Possible values: ${cipherSuiteNames.join(', ')}.`;
+export const tlsVersionHelp = (): string => `Possible values: ${Object.keys(versions).join(', ')}.`;
+
 /** Throws with the list of valid values. */
 export function tlsLimits(minVersion: string | undefined, cipherSuites: readonly string[]): TlsLimits {
   const version = minVersion === undefined ? undefined : versions[minVersion];
