@@ -1,4 +1,5 @@
 import { AssertionError } from 'node:assert';
+import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
@@ -16,6 +17,7 @@ export const snapshotCount = 100;
 export interface ClusterOptions {
   readonly seed: number;
   readonly program: readonly string[];
+  readonly etcdutl: readonly string[];
   readonly directory: string;
   /** The first port of a block from `freePortBlock`. */
   readonly firstPort: number;
@@ -39,6 +41,10 @@ export class Cluster {
 
   pick<T>(choices: readonly T[]): T {
     return must(choices[randomInt(this.#random, 0, choices.length)], 'a choice');
+  }
+
+  fraction(): number {
+    return this.#random.next();
   }
 
   shuffled<T>(items: readonly T[]): T[] {
@@ -89,6 +95,16 @@ export class Cluster {
     await this.waitFor('the processes to exit', () => members.every(({ isRunning }) => !isRunning));
     if (kind !== 'power cut') return;
     for (const member of members) member.loseUnsyncedWrites();
+  }
+
+  recover(members: readonly MemberProcess[]): Promise<{ readonly hasSucceeded: boolean; readonly report: string }> {
+    const directories = members.map(({ dataDirectory }) => dataDirectory);
+    const args = [...this.#options.etcdutl, 'recover', `--data-dir=${directories.join()}`];
+    return new Promise((resolve) => {
+      execFile(process.execPath, args, (err, stdout, stderr) =>
+        resolve({ hasSucceeded: err === null, report: stdout + stderr }),
+      );
+    });
   }
 
   /** Polls until the probe returns neither false nor undefined. It retries errors, but not a failed assertion. */

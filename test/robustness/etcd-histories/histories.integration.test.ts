@@ -8,8 +8,9 @@ test.concurrent.each([1, 2, 3])(
   'faults and restarts undo nothing that etcd has acknowledged, seed %i',
   async (seed) => {
     const program = [bundledBinary('etcd')];
+    const etcdutl = [bundledBinary('etcdutl')];
     const directory = temporaryDirectory('etcd-history-');
-    const { puts } = await runHistory({ seed, program, directory, firstPort: await freePortBlock() });
+    const { puts } = await runHistory({ seed, program, etcdutl, directory, firstPort: await freePortBlock() });
     expect(puts).toBeGreaterThan(200);
   },
   600_000,

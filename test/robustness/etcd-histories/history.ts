@@ -2,13 +2,15 @@ import { errorMessage } from '../../../pkg/base/errors.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { possibleFaults } from './faults.ts';
 import { Model } from './model.ts';
-import { operations } from './operations.ts';
+import { membershipOperations, operations } from './operations.ts';
 import { checkKeys, restartAndReadBack } from './read-back.ts';
+import { damageAndRecover, type RecoveryOutcome } from './recovery.ts';
 
 export interface HistoryTotals {
   readonly puts: number;
   readonly faults: number;
   readonly restarts: number;
+  readonly recoveries: readonly RecoveryOutcome[];
 }
 
 /**
@@ -21,6 +23,7 @@ export async function runHistory(options: ClusterOptions): Promise<HistoryTotals
   const size = (options.seed % 3) + 1;
   const faults = cluster.shuffled(possibleFaults(size));
   const steps = [`start ${size}`];
+  const recoveries: RecoveryOutcome[] = [];
   let restarts = 0;
   const waitUntilServing = async (): Promise<void> => {
     for (const member of cluster.members) await checkKeys(cluster, model, member, false);
@@ -28,6 +31,8 @@ export async function runHistory(options: ClusterOptions): Promise<HistoryTotals
   try {
     while (cluster.members.length < size) await cluster.createMember();
     for (const member of cluster.members) cluster.start(member, 'new');
+    // The members have no snapshot yet.
+    recoveries.push(await damageAndRecover(cluster, model, steps));
     await model.putMany(160);
     await waitUntilServing();
     for (const [index, operation] of cluster.shuffled(operations).entries()) {
@@ -44,9 +49,10 @@ export async function runHistory(options: ClusterOptions): Promise<HistoryTotals
         steps.push('restart');
         await restartAndReadBack(cluster, model, member);
         restarts++;
+        if (membershipOperations.includes(operation)) recoveries.push(await damageAndRecover(cluster, model, steps));
       }
     }
-    return { puts: model.keys.size + model.deletedKeys.size, faults: faults.length, restarts };
+    return { puts: model.keys.size + model.deletedKeys.size, faults: faults.length, restarts, recoveries };
   } catch (cause) {
     const report = [
       `seed ${options.seed} fails: ${errorMessage(cause)}`,

@@ -20,19 +20,20 @@ async function main(): Promise<void> {
   const minutes = Number(values.minutes ?? Infinity);
   const isValid = Number.isSafeInteger(firstSeed) && firstSeed >= 0 && count > 0 && minutes > 0;
   if (!isValid) throw new Error('usage: make etcd-histories [SEED=FIRST] [SEEDS=COUNT] [MINUTES=LIMIT]');
-  const program = [path.resolve(process.env['CHECKOUT'] ?? '.', 'dist/coxswain/start.cjs'), 'etcd'];
+  const cli = path.resolve(process.env['CHECKOUT'] ?? '.', 'dist/coxswain/start.cjs');
+  const programs = { program: [cli, 'etcd'], etcdutl: [cli, 'etcdutl'] };
   const firstPort = await freePortBlock();
   const totals = { passed: 0, failed: 0, puts: 0, faults: 0, restarts: 0 };
   for (let seed = firstSeed; seed < firstSeed + count && performance.now() < minutes * 60_000; seed++) {
     const directory = mkdtempSync(path.join(tmpdir(), 'etcd-history-'));
     try {
-      const { puts, faults, restarts } = await runHistory({ seed, program, directory, firstPort });
+      const { puts, faults, restarts, recoveries } = await runHistory({ seed, ...programs, directory, firstPort });
       totals.passed++;
       totals.puts += puts;
       totals.faults += faults;
       totals.restarts += restarts;
       rmSync(directory, { recursive: true });
-      print(`seed ${seed} passes`);
+      print(`seed ${seed} passes; recoveries: ${recoveries.join(', ')}`);
     } catch (failure) {
       totals.failed++;
       print(

@@ -9,6 +9,7 @@ import type { Model } from './model.ts';
 type Operation = (cluster: Cluster, model: Model, member: MemberProcess) => AsyncGenerator<void>;
 
 export const operations: readonly Operation[] = [writes, leases, compaction, authentication, alarms, resize, move];
+export const membershipOperations: readonly Operation[] = [resize, move];
 
 async function* writes(cluster: Cluster, model: Model, member: MemberProcess): AsyncGenerator<void> {
   const key = await model.put(member, { bytes: cluster.pick([10, 700_000]) });

@@ -15,9 +15,9 @@ import { stopKinds, type Cluster } from './cluster.ts';
 import type { MemberProcess } from './member-process.ts';
 import type { Model } from './model.ts';
 
-const allKeys = { key: Buffer.from([0]), range_end: Buffer.from([0]) };
+export const allKeys = { key: Buffer.from([0]), range_end: Buffer.from([0]) };
 const sortedText = (items: Iterable<string> = []): string => [...items].sort().join();
-const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
+export const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
 
 /** Stops all members, reads their disks, starts them again, and compares each one with the model. */
 export async function restartAndReadBack(cluster: Cluster, model: Model, lastWriter: MemberProcess): Promise<void> {
@@ -89,7 +89,7 @@ export async function checkKeys(
   for (const key of model.deletedKeys) assert(!served.has(key), `${member.name} has the deleted ${key}`);
 }
 
-async function checkMembers(cluster: Cluster, member: MemberProcess, linearizable: boolean): Promise<void> {
+export async function checkMembers(cluster: Cluster, member: MemberProcess, linearizable: boolean): Promise<void> {
   const { members } = await cluster.call<etcd.MemberListResponse>(member, 'Cluster/MemberList', { linearizable });
   const listed = sortedText(
     members?.map(({ peerURLs, isLearner }) => `${peerURLs?.join()}${isLearner ? ' (learner)' : ''}`),
