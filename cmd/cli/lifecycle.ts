@@ -25,7 +25,7 @@ import { tunnelWarning, updateTunnel } from '../../pkg/cluster/tunnel/tunnel.ts'
 import type { CommandLine } from './command-line.ts';
 import { confirmCluster } from './confirm-cluster.ts';
 import { onInterruption } from './interruption.ts';
-import { giveToUser, reportDriver } from './reports.ts';
+import { giveKubeconfigToUser, giveToUser, reportDriver } from './reports.ts';
 import { clusterTitle, environmentName, givenName, selectAndConfirm, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
@@ -55,8 +55,8 @@ async function starting(
   whenRunning?: (running: RunningCluster) => Promise<void> | void,
 ): Promise<void> {
   const running = await session.interruptibly(start).catch((err: unknown) => {
-    const file = session.directory?.cluster.kubeconfigFile;
-    if (err instanceof WorkloadsNotReadyError && file !== undefined) giveToUser(file);
+    const directory = session.directory?.cluster.stateDirectory;
+    if (err instanceof WorkloadsNotReadyError && directory !== undefined) giveKubeconfigToUser(directory);
     throw err;
   });
   session.reports.running(session, running, name);

@@ -2,6 +2,7 @@ import { chownSync } from 'node:fs';
 import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster/settings/cluster-spec.ts';
 import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
+import { protectStateDirectory } from '../../pkg/cluster/host/private-state.ts';
 import { mountOwnersNotice } from '../../pkg/cluster/operations/mount-owners.ts';
 import { notices } from '../../pkg/cluster/operations/print-status.ts';
 import type { Reports, Session } from './session.ts';
@@ -49,6 +50,12 @@ export function giveToUser(file: string): void {
   if (ids !== undefined) chownSync(file, ids.uid, ids.gid);
 }
 
+/** Under sudo, lets the invoking user read the kubeconfig of a state directory. */
+export function giveKubeconfigToUser(stateDirectory: string): void {
+  giveToUser(kubeconfigOf(stateDirectory));
+  protectStateDirectory(stateDirectory);
+}
+
 export const namedReports: Reports = {
   running(session, cluster, name) {
     reportNotices(session, cluster);
@@ -71,7 +78,7 @@ export const directoryReports: Reports = {
   running(session, cluster) {
     const { progress, bundle } = session.host();
     const kubeconfig = kubeconfigOf(cluster.stateDirectory);
-    giveToUser(kubeconfig);
+    giveKubeconfigToUser(cluster.stateDirectory);
     reportNotices(session, cluster);
     const builtIn = builtInCommand(bundle, ['kubectl']).map(shellArgument).join(' ');
     const kubectl = findExecutable('kubectl') === undefined ? builtIn : 'kubectl';

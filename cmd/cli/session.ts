@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
+import { protectHomeDirectories } from '../../pkg/cluster/named/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
@@ -64,6 +65,7 @@ export class Session {
     const { installation } = this;
     // Files in images and on nodes must be readable by non-root users. Secrets are written with an explicit mode.
     process.umask(0o022);
+    protectHomeDirectories(process.env);
     const bundle = path.resolve(installation.bundle ?? realpathSync(process.argv[1] ?? ''));
     const deployDirectory = path.resolve(
       installation.deployDirectory ?? path.join(path.dirname(bundle), '..', 'deploy'),

@@ -19,7 +19,7 @@ import { ignoreInGit } from './host/git-ignore.ts';
 import { removeKubeconfig } from './host/removal.ts';
 import { rewordForLibrary } from './library-errors.ts';
 import { createHandle } from './library-handle.ts';
-import { clustersDirectory } from './named/home-directories.ts';
+import { clustersDirectory, protectHomeDirectories } from './named/home-directories.ts';
 import { createTemporaryCluster, temporaryClusterName, type RemovableCluster } from './named/temporary-cluster.ts';
 import { profiles } from './settings/profiles.ts';
 
@@ -117,6 +117,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     ? path.resolve(directory ?? clustersDirectory(process.env), temporaryClusterName())
     : path.resolve(directory ?? defaultStateDirectory);
   const spec = readSpec(fields, stateDirectory);
+  protectHomeDirectories(process.env);
   const host = {
     ...ownInstallation(),
     backendOf: openBackend,

@@ -13,6 +13,7 @@ import type { DownOptions, StopOptions } from '../contracts/node.ts';
 import type { SnapshotOptions } from '../contracts/workload-cluster.ts';
 import { freePort } from '../host/free-port.ts';
 import { removeGitIgnore } from '../host/git-ignore.ts';
+import { protectStateDirectory } from '../host/private-state.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
 import { driverOfFiles, migrateRecord, recordOfSandbox } from '../migration/records.ts';
 import {
@@ -40,7 +41,7 @@ import { withClusterLock } from '../state/cluster-lock.ts';
 import type { ClusterRecord, StoredRecord } from '../state/formats.ts';
 import { withoutGonePaths } from '../host/host-paths.ts';
 import { stateFiles, kubeconfigOf, layoutOf } from '../state/layout.ts';
-import { currentSpec, hasRecord, writeRecord } from '../state/cluster-record.ts';
+import { currentSpec, hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import { profiles } from '../settings/profiles.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
@@ -158,6 +159,7 @@ export class LocalCluster {
 
   /** Returns the cluster's back end, for an operation that does not start it. */
   open(spec = this.spec): Promise<ClusterBackend> {
+    if (hasCluster(this.stateDirectory)) protectStateDirectory(this.stateDirectory);
     const versions = {
       read: (): Versions => this.versions,
       write: async ({ kubernetesVersion, upgradingTo }: Versions): Promise<void> => {

@@ -8,6 +8,7 @@ import type { ClusterBackend, ClusterHost, ClusterStart, StartedCluster } from '
 import { connectAdmin } from '../bootstrap/bring-up.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
+import { protectStateDirectory } from '../host/private-state.ts';
 import { differingSettings, hasSetting, withChanges } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
 import { resumeHint } from '../bootstrap/run-kubeadm.ts';
@@ -143,6 +144,8 @@ async function runSteps(run: PlanRun): Promise<StartedCluster> {
     for (const step of Object.values(steps)) {
       run.host.signal?.throwIfAborted();
       await step(run);
+      // Several steps create directories.
+      if (hasRecord(run.stateDirectory)) protectStateDirectory(run.stateDirectory);
     }
     return startedOf(run);
   } finally {

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
+import { makePrivate, protectUserCache } from '../host/private-state.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
@@ -22,6 +23,13 @@ export function ownHome(env: Environment): string {
 export function clustersDirectory(env: Environment): string {
   const base = env['XDG_STATE_HOME'] ?? '';
   return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'state'), 'coxswain', 'clusters');
+}
+
+/** Closes the roots of all named clusters and of the cache, which releases before 2.5.0 left open to other users. */
+export function protectHomeDirectories(env: Environment): void {
+  const clusters = clustersDirectory(env);
+  if (existsSync(clusters)) [path.dirname(clusters), clusters].forEach(makePrivate);
+  protectUserCache(env);
 }
 
 /** The relative path of the default state directory in the working directory, or in the nearest parent that has one. */

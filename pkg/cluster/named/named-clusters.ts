@@ -11,7 +11,7 @@ import { namesIn } from '../host/state-directory.ts';
 import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
 import { hasOwnerExited } from './cluster-owner.ts';
 import { contextServer, isContextServer } from './context-server.ts';
-import { clustersDirectory } from './home-directories.ts';
+import { clustersDirectory, protectHomeDirectories } from './home-directories.ts';
 import {
   entriesOf,
   entryNames,
@@ -206,6 +206,7 @@ export class NamedClusters {
         throw new ClusterError(err.code, err.message, fix, { cause: err });
       });
     const creation = cluster.locked(async () => {
+      protectHomeDirectories(this.#host.env);
       this.checkFree(name);
       options.onBegin?.();
       if (hasRecord(cluster.stateDirectory)) await cluster.remove();

@@ -8,6 +8,7 @@ import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { TarError } from '../../base/archive/tar-header.ts';
 import { builtInCommand } from '../host/built-in-kubectl.ts';
+import { makePrivate } from '../host/private-state.ts';
 import { runCommand } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -95,6 +96,7 @@ export async function openCluster(
   }
   // Written first, because it marks the directory as the cluster's.
   await sandboxFiles.hostPort.write(root, hostPort);
+  makePrivate(root);
   await progress.phase('snapshot extracted', () =>
     withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest))),
   );

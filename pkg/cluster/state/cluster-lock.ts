@@ -15,6 +15,8 @@ import { isFullDisk } from './disk-full.ts';
  */
 const lockName = /^\.coxswain-lock-(\d+-\w*)-(\d+)$/;
 
+export const isLockName = (entry: string): boolean => lockName.test(entry);
+
 /** Distinguishes a process from a later one with the same pid. It is empty without /proc, and for a zombie. */
 function startToken(pid: number): string {
   try {

@@ -8,6 +8,7 @@ import type { HostMount } from '../config/cluster-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
 import type { NodeSpec } from '../contracts/topology.ts';
+import { isLockName } from './cluster-lock.ts';
 import * as formats from './formats.ts';
 import { StoredFile, StoredPath } from './stored-file.ts';
 
@@ -246,4 +247,9 @@ const replacedFiles = [namesOf(stateFiles), namesOf(forwarderFiles)];
 export function isTransient(entry: string): boolean {
   const isLeftover = isTemporaryName(entry) && replacedFiles.some((names) => isDeclared(names, entry));
   return isLeftover || namesOf(transientFiles).test(entry) || /^cache\.(new|former)-\d+$/.test(entry);
+}
+
+/** Whether Coxswain writes an entry with this name directly in a state directory. `ownedDirectories` do not count. */
+export function isStateEntry(entry: string): boolean {
+  return isLockName(entry) || isTransient(entry) || replacedFiles.some((names) => isDeclared(names, entry));
 }
