@@ -24,6 +24,7 @@ import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { saveConnection } from '../host/connection.ts';
+import { holdsVolumes } from '../snapshot/mounted-volumes.ts';
 import {
   settingsWith,
   type ClusterSpec,
@@ -79,6 +80,7 @@ export interface AgentMethods {
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
+  saveForFork(params: { readonly file: string }): Promise<SaveResult>;
   checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   /** It has its own name, because `checkpoint` of release 2.4.0 ignores an action that it does not know. */
   checkpointAndRestartPods(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
@@ -169,7 +171,7 @@ export class DockerBackend implements ClusterBackend {
     const { transferFile } = container;
     if (from !== undefined)
       await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
-    if (source instanceof DockerBackend) await source.#call(await source.#running(), 'save', { file: transferFile });
+    if (source instanceof DockerBackend) await source.#saveForFork(transferFile);
     const { reachesHostLoopback, sharesKernel } = await this.#objects.facts();
     const params = {
       ...specsInContainer(spec, request),
@@ -193,6 +195,15 @@ export class DockerBackend implements ClusterBackend {
     // A reset returns to the nodes of a snapshot, which only the container has.
     const actual = { ...specOfNodes(nodes), apiPort };
     return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };
+  }
+
+  async #saveForFork(file: string): Promise<void> {
+    const method = this.#context.spec.mounts.some(holdsVolumes) ? 'saveForFork' : 'save';
+    await this.#call(await this.#running(), method, { file }).catch((err: unknown) => {
+      if (!isOlderAgent(err)) throw err;
+      const problem = 'the source runs a release that cannot copy the volumes in a mount';
+      throw new ClusterError('not-up', problem, 'start or upgrade the source with this release first');
+    });
   }
 
   /** A change of the version may have begun or finished, even if the command failed. */

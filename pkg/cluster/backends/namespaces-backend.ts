@@ -42,7 +42,7 @@ import { NamespacesStart } from './namespaces-start.ts';
 import { quickMode } from './quick-mode.ts';
 import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
-import { saveCluster } from './snapshots.ts';
+import { saveCluster, type CopyPurpose } from './snapshots.ts';
 import { bringUpOptions, moveToVersion, repairNodes } from './start-nodes.ts';
 
 type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
@@ -151,10 +151,10 @@ export class NamespacesBackend implements ClusterBackend {
     await this.driver.down(options);
   }
 
-  async save(file: string): Promise<SaveResult> {
+  async save(file: string, purpose: CopyPurpose = 'save'): Promise<SaveResult> {
     await this.#requireRootfs();
     await this.images.settle();
-    return saveCluster(this.#options, file);
+    return saveCluster(this.#options, file, purpose);
   }
 
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { ensureImages } from '../bootstrap/bring-up.ts';
+import { savedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { readReplacedBuilds } from '../images/retention/replaced-builds.ts';
@@ -16,8 +17,15 @@ import { listClusterImageUsers } from './namespaces-images.ts';
 import type { SaveResult } from './backend.ts';
 import { removePath, removePathSync } from '../host/removal.ts';
 
+/** Only the copy for a fork has the volumes that are in a directory of the host. */
+export type CopyPurpose = 'save' | 'fork';
+
 /** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
-async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) => Promise<T>): Promise<T> {
+async function withCopy<T>(
+  cluster: NamespacesOptions,
+  purpose: CopyPurpose,
+  use: (copy: ClusterCopy) => Promise<T>,
+): Promise<T> {
   const { stateDirectory, driver, progress } = cluster;
   const nodes = driver.nodes();
   await cluster.mode.objectsInMemory?.flush();
@@ -28,6 +36,7 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
       ranges: driver.ranges,
       quick: driver.quick,
       fastTimers: cluster.spec.fastTimers,
+      mounts: purpose === 'fork' ? savedMounts(sandboxOf(stateDirectory)) : [],
     };
     const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
     const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
@@ -37,8 +46,8 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
   }
 }
 
-export function saveCluster(cluster: NamespacesOptions, file: string): Promise<SaveResult> {
-  return withCopy(cluster, async (copy) => ({
+export function saveCluster(cluster: NamespacesOptions, file: string, purpose: CopyPurpose): Promise<SaveResult> {
+  return withCopy(cluster, purpose, async (copy) => ({
     bytes: await packCopy(copy, file, cluster.progress),
     pausedMs: copy.pausedMs,
   }));
@@ -52,7 +61,7 @@ export function discardSave(stateDirectory: string, file: string): void {
 
 /** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */
 export function forkCluster(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
-  return withCopy(source, async (copy) => {
+  return withCopy(source, 'fork', async (copy) => {
     const file = path.join(copy.folder, 'fork.tar');
     const cache = cacheOf(target.stateDirectory);
     await packCopy(copy, file, source.progress);

@@ -70,13 +70,15 @@ async function kernelWarnings(stateDirectory: string, sharesKernel: boolean): Pr
     .map(({ name, detail, fix }) => `Warning: ${name} on the engine's host: ${detail}; ${fix}`);
 }
 
+async function openNamespaces(cluster: LocalCluster): Promise<NamespacesBackend> {
+  const backend = await cluster.open();
+  assert(backend instanceof NamespacesBackend, 'the cluster in a container runs in namespaces');
+  return backend;
+}
+
 /** The host holds the cluster's lock, and shows the status that these send as progress. */
 function imageMethods(cluster: LocalCluster, progress: (detail: string) => void): Readonly<Record<string, unknown>> {
-  const open = async (): Promise<NamespacesBackend> => {
-    const backend = await cluster.open();
-    assert(backend instanceof NamespacesBackend, 'the cluster in a container runs in namespaces');
-    return backend;
-  };
+  const open = (): Promise<NamespacesBackend> => openNamespaces(cluster);
   return {
     imageLayers: async () => (await open()).images.layers(),
     loadImages: async () => (await open()).load([process.stdin], progress),
@@ -120,6 +122,7 @@ function methodsOf(
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
+    saveForFork: ({ file }) => cluster.locked(async () => (await openNamespaces(cluster)).save(file, 'fork')),
     checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     checkpointAndRestartPods: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),

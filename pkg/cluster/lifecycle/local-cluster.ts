@@ -26,6 +26,7 @@ import {
 import { completeSpec } from '../settings/resolve.ts';
 import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
+import { forkedMountNotices, holdsVolumes } from '../snapshot/mounted-volumes.ts';
 import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
 import {
@@ -397,8 +398,10 @@ export class LocalCluster {
       const record = must(this.record, 'a cluster that can be forked has a record');
       const { spec, warnings } = withoutGonePaths(record.spec, this.stateDirectory);
       for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
+      for (const notice of forkedMountNotices(spec.mounts)) this.#host.print(notice);
       const inherited = {
         ...settingsWith(spec, 'isForked'),
+        mounts: spec.mounts.filter((mount) => !holdsVolumes(mount)),
         offline: record.followsOfflineVariable === true ? undefined : spec.offline,
       };
       const own = { driver: spec.driver, registryPort: spec.registryPort && (await freePort()) };

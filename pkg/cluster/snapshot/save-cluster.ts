@@ -11,11 +11,13 @@ import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
+import type { HostMount } from '../config/cluster-settings.ts';
 import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
 import { clusterBlobStores, imagePlaces } from '../images/store/cluster-images.ts';
 import type { ImageUser } from '../images/retention/image-users.ts';
 import { imageName } from '../images/oci/layout-index.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
+import { MountedVolumes } from './mounted-volumes.ts';
 import { imagesOf, imagesToSave, isBuiltImage } from './node-images.ts';
 import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
@@ -40,6 +42,8 @@ export interface SavedSettings {
   readonly fastTimers?: boolean;
   /** The flags of a quick cluster. */
   readonly quick: readonly string[] | undefined;
+  /** The copy includes the volumes in these mounts. */
+  readonly mounts: readonly HostMount[];
 }
 
 /** Removes a node's copies of `rootfs` files that only the boot has changed, because another release has its own. */
@@ -61,7 +65,7 @@ export async function copyCluster(
   stateDirectory: string,
   nodes: readonly ClusterNode[],
   progress: Progress,
-  { kubernetesVersion, ranges, quick, fastTimers = false }: SavedSettings,
+  { kubernetesVersion, ranges, quick, mounts, fastTimers = false }: SavedSettings,
   imageUsers: readonly ImageUser[] | undefined,
 ): Promise<ClusterCopy> {
   const { root, scripts } = sandboxPathsOf(stateDirectory);
@@ -70,9 +74,15 @@ export async function copyCluster(
   const disks = path.join(folder, 'nodes');
   await removePath(folder);
   await mkdir(folder, { mode: 0o700 });
+  const nodeNames = nodes.map(({ name }) => name);
+  const volumes = new MountedVolumes(mounts, nodeNames, disks);
   const pausedMs = await progress.phase('disks copied (cluster paused)', async () =>
-    reportFullDisk(root, copyDisks({ root, scripts }, disks)),
+    reportFullDisk(
+      root,
+      copyDisks({ root, scripts }, disks, () => volumes.stage()),
+    ),
   );
+  await volumes.install();
   const rootfs = currentRootfs(cacheOf(stateDirectory));
   // Nodes that release 1.36.0 booted are overlays on the host's root directory.
   await dropHostFiles(disks, existsSync(rootfs) ? rootfs : '/');

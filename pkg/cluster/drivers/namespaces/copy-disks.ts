@@ -59,9 +59,9 @@ export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promi
 
 /**
  * Copies the nodes' disks, as they are at one instant, to the new directory `target`. Returns for how many milliseconds
- * the cluster was paused.
+ * the cluster was paused. `copyMore` runs during the same pause.
  */
-export async function copyDisks(paths: Paths, target: string): Promise<number> {
+export async function copyDisks(paths: Paths, target: string, copyMore?: () => Promise<void>): Promise<number> {
   const toolbox = toolboxFor(paths.root);
   const nodes = sandboxFiles.nodes.pathIn(paths.root);
   const listFile = `${target}.list`;
@@ -69,6 +69,7 @@ export async function copyDisks(paths: Paths, target: string): Promise<number> {
   await mkdir(target);
   const start = performance.now();
   const isCopied = await whilePaused(paths, async () => {
+    await copyMore?.();
     const names = persistentPaths(nodes).map((name) => `${name}\0`);
     await writeFile(listFile, names.join(''), 'latin1');
     const inNodes = ['env', `--chdir=${nodes}`, 'LC_ALL=C'];
