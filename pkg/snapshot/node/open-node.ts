@@ -1,13 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { claimDirectoriesRoot } from '../../api/claim-directories.ts';
 import type { Features } from '../../api/features/features.ts';
 import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
-import { extractTar } from '../../base/archive/extract-tar.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { removeTree } from '../../base/files/file-tree.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
@@ -20,6 +17,7 @@ import type { SavedNodeImages } from './node-images.ts';
 import { expectedOf, type ExpectedWorkloads } from './expected-workloads.ts';
 import { relocateObjects, type NodeLocation } from './relocate-objects.ts';
 import { unpackObjects } from '../state/packed-objects.ts';
+import { restoreVolumes } from './restore-volumes.ts';
 import type { SavedKeys } from './save-node.ts';
 import { kubeletRoot } from './volume-paths.ts';
 import { openSavedFile } from '../open-saved-file.ts';
@@ -90,15 +88,15 @@ export async function openNode(name: string, target: RestoreTarget): Promise<Ope
 }
 
 /** Restores the volumes and images. Call this before any pod starts. */
-export async function restoreVolumesAndImages({ file }: OpenedNode, images: SavedNodeImages): Promise<void> {
+export async function restoreVolumesAndImages(
+  { file }: OpenedNode,
+  images: SavedNodeImages,
+  mountPoints: readonly string[],
+): Promise<void> {
   const unpack = async (): Promise<void> => {
     const volumes = partOf(file, 'volumes.tar');
     if (volumes === undefined) return;
-    // Discard data from an earlier run of this container.
-    await removeTree(claimDirectoriesRoot);
-    await extractTar(volumes, '/').catch((cause: unknown) => {
-      throw new Error('cannot extract the volumes of the snapshot', { cause });
-    });
+    await restoreVolumes(volumes, mountPoints);
     await mkdir(kubeletRoot, { recursive: true });
     await replaceFile(path.join(kubeletRoot, savedAtFile), `${file.manifest.savedAt}\n`);
   };

@@ -21,7 +21,7 @@ const componentPaths = [
   ...['/usr/lib/coxswain', '/usr/local/lib/coxswain'],
 ];
 
-const isBelow = (hostDirectory: string, roots: readonly string[]): boolean =>
+export const isBelow = (hostDirectory: string, roots: readonly string[]): boolean =>
   roots.some((root) => hostDirectory === root || hostDirectory.startsWith(`${root}/`));
 
 export interface VolumePaths {

@@ -29,6 +29,7 @@ import { containerPortForwarder } from '../container/container-balancers.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, dnsReadyUrl, extraHostEntries } from './dns.ts';
+import { mountPoints } from '../../host/mount-points.ts';
 import { LocalImages } from './local-images.ts';
 import { nodeRegistry, type NodeRegistry } from './node-registry.ts';
 import { grantNodeNetwork, nodeKubeconfig, readExistingCa, splitKubeconfig } from './node-credentials.ts';
@@ -175,7 +176,8 @@ export async function runFirstNode(
   const target = { node: nodeName, address, podNetworkCidr: ranges.pods[0], features, clock, logger };
   const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
   const saved = from === undefined ? undefined : await openSavedNode(from, target, options);
-  const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images));
+  const mounts = mountPoints().map((mount) => mount.path);
+  const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images, mounts));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
     [address, nthAddress(ranges.services[0], 1), nodeName, ...options.tlsSans],
