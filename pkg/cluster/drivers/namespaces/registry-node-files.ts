@@ -3,6 +3,7 @@ import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { allRanges } from '../../config/address-ranges.ts';
 import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../contracts/topology.ts';
+import { removeEmpty } from '../../host/removal.ts';
 import { uplinkNetwork } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
@@ -110,8 +111,11 @@ export async function writeRegistryFiles(
       previous: await readFile(path.join(etc, nodeImageSettingsFile), 'utf8').catch(() => undefined),
     }),
   };
-  // An empty directory would hide _default.
-  for (const file of await previousHostsFiles(etc)) await rm(path.dirname(file), { recursive: true });
+  for (const file of await previousHostsFiles(etc)) {
+    await rm(file);
+    // An empty directory would hide _default. The user may have put certificates into it.
+    await removeEmpty(path.dirname(file));
+  }
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(etc, name);
     if (text === false) await rm(file, { force: true });

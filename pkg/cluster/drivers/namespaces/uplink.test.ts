@@ -139,6 +139,17 @@ test('the headers that containerd passes on to other servers do not hold the key
   expect(hosts).not.toContain('k1');
 });
 
+test('a boot keeps the certificates next to a hosts.toml that it replaces', async () => {
+  const network = { offline: true, mirrors: [], caFiles: [] };
+  const addresses = { gateway: '192.168.1.1', ranges: rangesOf({}) };
+  const etc = path.join(root, 'etc');
+  const config = { network, ...addresses, layout: path.join(root, 'layout'), runtime: 'containerd' } as const;
+  await writeRegistryFiles(etc, config, { node: 'm-k8s' });
+  writeFileSync(`${etc}/containerd/certs.d/_default/client.key`, 'key');
+  await writeRegistryFiles(etc, config, { node: 'm-k8s' });
+  expect(readFileSync(`${etc}/containerd/certs.d/_default/client.key`, 'utf8')).toBe('key');
+});
+
 test('a runtime connects directly to the names in its /etc/hosts', async () => {
   const network = { offline: false, mirrors: [], caFiles: [] };
   const addresses = { gateway: '192.168.1.1', ranges: rangesOf({}) };
