@@ -21,9 +21,9 @@ test('builds a root filesystem once, and again when it is damaged', async () => 
 test('switches to a new one after an interrupted attempt, and removes only the unused ones', async () => {
   const cache = temporaryDirectory('cache-');
   await installRootfs(cache, 'a', fill);
-  for (const name of ['rootfs-b.new', 'layout']) mkdirSync(`${cache}/${name}`);
+  for (const name of ['rootfs-b.new', 'rootfs-a.backup', 'layout']) mkdirSync(`${cache}/${name}`);
   symlinkSync('absent', `${cache}/rootfs.new`);
   await installRootfs(cache, 'b', fill);
   await removeUnusedRootfs(cache);
-  expect(readdirSync(cache)).toEqual(['layout', 'rootfs', 'rootfs-b']);
+  expect(readdirSync(cache)).toEqual(['layout', 'rootfs', 'rootfs-a.backup', 'rootfs-b']);
 });

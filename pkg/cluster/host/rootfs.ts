@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { ignoreErrno } from '../../base/errors.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import { hostArchitecture } from './architecture.ts';
-import { portableBuildNames, unpackedBuildNames, cacheFiles } from '../state/layout.ts';
+import { isDeclared, portableBuildNames, unpackedBuildNames, cacheFiles } from '../state/layout.ts';
 import { hasContent } from '../state/stored-file.ts';
 import { isIntact, checkContents, recordContents } from '../state/tree-contents.ts';
 
@@ -74,6 +76,7 @@ export async function selectRootfs(cache: string, id: string): Promise<void> {
 /** Removes all root filesystems but the current one. Call it only while no node runs. */
 export async function removeUnusedRootfs(cache: string): Promise<void> {
   const current = path.basename(await readlink(currentRootfs(cache)));
-  for (const name of await readdir(cache))
-    if (name.startsWith('rootfs-') && name !== current) await rm(path.join(cache, name), { recursive: true });
+  const unusedNames = (await readdir(cache)).filter((name) => isDeclared(/^rootfs-\w+$/, name) && name !== current);
+  // The user may have mounted something there for a chroot.
+  for (const name of unusedNames) await removeTree(path.join(cache, name)).catch(ignoreErrno('EBUSY'));
 }

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { cp, lstat, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, ifMissing } from '../../base/errors.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import { isTemporaryName, replaceFile } from '../../base/files/replace-file.ts';
 
 /** Whether the path does not exist, or one of its parent directories is a file. */
@@ -95,7 +96,8 @@ export class NodeFiles {
       filter,
     });
   }
+  /** Rejects at a mount point, whose files are not the node's. */
   async remove(file: string): Promise<void> {
-    await rm(path.join(this.overlay ?? this.#root, file), { recursive: true, force: true });
+    await removeTree(path.join(this.overlay ?? this.#root, file));
   }
 }
