@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../base/assert.ts';
 import { stub } from '../../base/testing/stub.ts';
@@ -25,4 +25,13 @@ test('saves both outputs of each command, and lists what it could not get', asyn
   expect(readdirSync(directory)).toEqual(['host', 'm', 'nodes.txt']);
   expect(readdirSync(`${directory}/m`)).toEqual(['containers.txt', 'kubelet.log']);
   expect(readFileSync(`${directory}/m/kubelet.log`, 'utf8')).toBe('outerr');
+});
+
+test('does not write through a symbolic link', async () => {
+  const directory = temporaryDirectory('logs-');
+  writeFileSync(`${directory}/inventory`, 'mine');
+  symlinkSync('inventory', `${directory}/nodes.txt`);
+  await exportLogs({ nodes: [], kubectl: async () => ({ code: 0, stdout: 'report', stderr: '' }) }, directory);
+  expect(readFileSync(`${directory}/inventory`, 'utf8')).toBe('mine');
+  expect(readFileSync(`${directory}/nodes.txt`, 'utf8')).toBe('report');
 });

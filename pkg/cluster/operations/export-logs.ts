@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { cp, mkdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { CommandResult, ClusterNode } from '../contracts/node.ts';
@@ -41,7 +41,9 @@ export async function exportLogs(
   const save = async (name: string, { stdout, stderr }: CommandResult): Promise<void> => {
     const file = path.join(directory, name);
     await mkdir(path.dirname(file), { recursive: true });
-    await writeFile(file, stdout + stderr);
+    // A link with this name is replaced, so that the file behind it stays.
+    await rm(file, { force: true });
+    await writeFile(file, stdout + stderr, { flag: 'wx' });
   };
   const ofNode = async (node: LoggingNode): Promise<void> => {
     if (!node.isUp) throw new Error('the node is stopped');
