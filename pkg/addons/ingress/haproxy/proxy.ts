@@ -8,6 +8,9 @@ import type { ProxyModel, Server, ServicePortKey } from '../model.ts';
 import { backendsOf, render, type Rendered, type RenderOptions } from './render.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
 
+/** The directory of a configuration is named by its hash and its time. Other directories are the user's. */
+const configurationName = /^[0-9a-f]{12}-[0-9a-z.]+$/;
+
 /** Sends one line to an HAProxy socket and returns the response. Rejects if nothing is listening. */
 export type RuntimeApi = (socket: string, command: string) => Promise<string>;
 
@@ -136,7 +139,7 @@ export class Proxy {
       throw err;
     }
     for (const entry of await readdir(directory, { withFileTypes: true }))
-      if (entry.isDirectory() && entry.name !== id)
+      if (entry.isDirectory() && entry.name !== id && configurationName.test(entry.name))
         await rm(path.join(directory, entry.name), { recursive: true, force: true });
   }
 
