@@ -1,16 +1,18 @@
 import path from 'node:path';
-import { isRoot } from '../../pkg/cluster/host/user-namespace.ts';
 import { OrdinaryUser } from '../e2e/smoke/ordinary-user.ts';
-import { cli } from './temporary-cluster.ts';
+import { cli, repository } from './temporary-cluster.ts';
 
 /** An offline cluster of a user without root, which is used only through the command line. */
 export class UserCluster {
-  readonly #user = new OrdinaryUser();
-  readonly home = this.#user.home;
-  readonly stateDirectory = path.join(this.home, 'state/coxswain/clusters/dev');
+  readonly home: string;
+  readonly stateDirectory: string;
+  readonly #user: OrdinaryUser;
   readonly #wrapper: readonly string[];
   /** Every command runs under `wrapper`, such as `prlimit`. */
-  constructor(wrapper: readonly string[] = []) {
+  constructor(wrapper: readonly string[] = [], user = new OrdinaryUser()) {
+    this.home = user.home;
+    this.stateDirectory = path.join(user.home, 'state/coxswain/clusters/dev');
+    this.#user = user;
     this.#wrapper = wrapper;
   }
 
@@ -23,7 +25,7 @@ export class UserCluster {
   coxswain(args: readonly string[], input = ''): Promise<string> {
     const variables = [`KUBECONFIG=${this.home}/kubeconfig`, 'COXSWAIN_CLUSTER=dev', 'COXSWAIN_OFFLINE=1'];
     // A simulated user cannot read the checkout, and has the build on its PATH.
-    const program = isRoot() ? ['coxswain'] : [process.execPath, cli];
+    const program = this.#user.checkout === repository ? [process.execPath, cli] : ['coxswain'];
     return this.#user.run([...this.#wrapper, 'env', ...variables, ...program, ...args], input);
   }
 
