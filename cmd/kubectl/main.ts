@@ -12,12 +12,17 @@ import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { processTerminal, type ProcessStreams } from '../../pkg/kubectl/host/process-terminal.ts';
 import { findPlugin, runPlugin } from '../../pkg/kubectl/host/plugins.ts';
+import { nearbyKubeconfig } from './nearby-kubeconfig.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   // All requests listen to one signal, and a drain evicts all pods concurrently. Node.js would warn of a leak.
   setMaxListeners(0);
   const stopping = new AbortController();
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
+  // The working directory may have been removed.
+  const workingDirectory = attempt(() => process.cwd()) ?? '/';
+  const kubeconfig = nearbyKubeconfig(argv, { env: process.env, home: homedir(), workingDirectory });
+  if (kubeconfig !== undefined) process.env['KUBECONFIG'] = kubeconfig;
   process.exitCode = await runInProcess(argv, process, stopping.signal);
 }
 
