@@ -1,10 +1,11 @@
 // Builds the package's exports and their type declarations. Called by deploy/build/build.mjs.
 import { execFile } from 'node:child_process';
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
+import { release } from './release.mjs';
 
 const node = (...args) => promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
 // testcontainers is a peer dependency: a process must not have two copies of it.
@@ -12,6 +13,7 @@ const options = { ...nodeBundle, ...sourceMap, external: [...nodeBundle.external
 const realTimers = ['pkg/base/real-timers.ts'];
 
 export async function buildLibrary() {
+  const sourcesHash = release();
   rmSync('dist/testing', { recursive: true, force: true });
   await Promise.all([
     build({
@@ -34,6 +36,7 @@ export async function buildLibrary() {
     '-e',
     `require('./dist/testing.cjs').startControlPlane({ nodes: 1 }).then((it) => it.reset().then(it.stop))`,
   );
+  writeFileSync('dist/testing/.release', `${sourcesHash}\n`);
 }
 
 /** tsc emits a declaration for every file that the exports run. dist/types gets the few that their types refer to. */

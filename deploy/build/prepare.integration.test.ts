@@ -5,15 +5,26 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 /** Runs prepare.mjs between scripts that print their names, and returns what ran. */
-function prepare(installed: readonly string[], environment: (checkout: string) => NodeJS.ProcessEnv): string[] {
+function prepare(
+  installed: readonly string[],
+  environment: (checkout: string) => NodeJS.ProcessEnv,
+  builtFiles: Readonly<Record<string, string>> = {},
+): string[] {
   const checkout = realpathSync(mkdtempSync(path.join(tmpdir(), 'coxswain-prepare-')));
   const inCheckout = (file: string): string => path.join(checkout, file);
   try {
-    for (const directory of ['deploy/build', 'deploy/package', ...installed.map((name) => `node_modules/${name}`)])
+    for (const directory of [
+      'deploy/build',
+      'deploy/package',
+      'dist/testing',
+      ...installed.map((name) => `node_modules/${name}`),
+    ])
       mkdirSync(inCheckout(directory), { recursive: true });
     copyFileSync(path.join(__dirname, 'prepare.mjs'), inCheckout('deploy/build/prepare.mjs'));
     writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 7))");
-    writeFileSync(inCheckout('deploy/build/build.mjs'), "console.log('build')");
+    writeFileSync(inCheckout('deploy/build/build.mjs'), "console.log('build', ...process.argv.slice(2))");
+    writeFileSync(inCheckout('deploy/build/release.mjs'), "export const release = () => 'current'");
+    for (const [name, text] of Object.entries(builtFiles)) writeFileSync(inCheckout(`dist/${name}`), text);
     writeFileSync(
       inCheckout('deploy/build/build-commands.mjs'),
       "export const buildCommands = () => console.log('programs')",
@@ -50,6 +61,20 @@ test.each(['pack', 'publish'])('"npm %s --dry-run" installs the tools and builds
   const dryRun = (checkout: string) => ({ INIT_CWD: checkout, npm_command: command, npm_config_dry_run: 'true' });
   expect(prepare([], dryRun)).toEqual([installation, 'build', 'pack']);
   expect(prepare(['esbuild'], dryRun)).toEqual([installation, 'build', 'pack']);
+});
+
+test("another project reuses the checkout's build while it is current", () => {
+  const fromProject = (): NodeJS.ProcessEnv => ({ INIT_CWD: '/', npm_command: 'install' });
+  const afterDemo = { '.release': 'current' };
+  const complete = { ...afterDemo, 'testing/.release': 'current', 'programs.br': '', 'testing/library.br': '' };
+  const addition = installation.replace('npm ci', 'npm install');
+  expect(prepare(['esbuild'], fromProject, afterDemo)).toEqual([addition, 'build library', 'pack']);
+  expect(prepare(['esbuild'], fromProject, complete)).toEqual(['']);
+  expect(prepare(['esbuild'], fromProject, { ...complete, '.release': 'old' })).toEqual([
+    installation,
+    'build',
+    'pack',
+  ]);
 });
 
 // A dry run does not report this.
