@@ -3,6 +3,10 @@ import path from 'node:path';
 import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
 import { protectHomeDirectories } from '../../pkg/cluster/named/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
+import { shellArgument } from '../../pkg/base/shell/quote.ts';
+import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
+import { defaultStateDirectory } from '../../pkg/cluster/state/layout.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import type { ClusterConfig } from '../../pkg/cluster/settings/cluster-spec.ts';
@@ -52,21 +56,39 @@ export class Session {
   };
 
   readonly print = (line: string): void => {
-    const text = `${withClusterSelector(this.selector, line)}\n`;
+    const text = `${this.#withUsableCommands(line)}\n`;
     if (this.printsToStandardError) process.stderr.write(text);
     else this.write(text);
   };
 
   readonly warn = (line: string): void => {
-    if (this.#output !== undefined) process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);
+    if (this.#output !== undefined) process.stderr.write(`Warning: ${this.#withUsableCommands(line)}\n`);
   };
+
+  get #bundle(): string {
+    return path.resolve(this.installation.bundle ?? realpathSync(process.argv[1] ?? ''));
+  }
+
+  /** Make runs the cluster of a clone without the `coxswain` command, so the reader may not have installed it. */
+  #withUsableCommands(line: string): string {
+    const { selector } = this;
+    const text = withClusterSelector(selector, line);
+    const directory = selector !== undefined && 'stateDirectory' in selector ? selector.stateDirectory : '';
+    if (path.basename(directory) !== defaultStateDirectory || findExecutable('coxswain') !== undefined) return text;
+    const [, script = ''] = builtInCommand(this.#bundle, []);
+    const relative = path.relative('.', script);
+    return text.replaceAll(
+      '"coxswain ',
+      () => `"node ${shellArgument(relative.startsWith('..') ? script : relative)} `,
+    );
+  }
 
   host(): ClusterHost {
     const { installation } = this;
     // Files in images and on nodes must be readable by non-root users. Secrets are written with an explicit mode.
     process.umask(0o022);
     protectHomeDirectories(process.env);
-    const bundle = path.resolve(installation.bundle ?? realpathSync(process.argv[1] ?? ''));
+    const bundle = this.#bundle;
     const deployDirectory = path.resolve(
       installation.deployDirectory ?? path.join(path.dirname(bundle), '..', 'deploy'),
     );
@@ -94,6 +116,6 @@ export class Session {
   }
 
   reporting(work: () => Promise<void>): Promise<void> {
-    return reportingClusterErrors(work, (text) => withClusterSelector(this.selector, text));
+    return reportingClusterErrors(work, (text) => this.#withUsableCommands(text));
   }
 }

@@ -22,6 +22,7 @@ export async function installCoxswain(host: SimulatedHost): Promise<(args: reado
     ownInstallation: () => ({ bundle, deployDirectory: `${installation}/deploy` }),
   }));
   host.files.write(bundle);
+  host.files.write('/usr/bin/coxswain', '', 0o755);
   for (const name of ['demo', 'images', 'node']) {
     host.files.copyFromRepository(`deploy/${name}`, `${installation}/deploy/${name}`);
   }

@@ -87,7 +87,7 @@ export async function chooseDriver(
     const checks = await check(driver, stateDirectory);
     if (isUsable(checks)) return { driver, checks, skipped };
     for (const { name, detail, fix } of checks.filter(({ status }) => status === 'failed')) {
-      skipped.push(`${driver}: ${name}: ${detail}`);
+      skipped.push(name === driver ? `${driver}: ${detail}` : `${driver}: ${name}: ${detail}`);
       if (fix !== undefined) fixes.push(`${driver}: ${fix}`);
     }
   }

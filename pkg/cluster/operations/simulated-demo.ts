@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import type { ClusterHost } from '../backends/backend.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { builtInCommand } from '../host/built-in-kubectl.ts';
 import { stateFiles } from '../state/layout.ts';
@@ -32,10 +33,13 @@ async function withControlPlane<T>(host: DemoHost, use: (stateDirectory: string)
 }
 
 /** Runs the demo on the embedded control plane, and leaves nothing running. `cause` says why nodes cannot run. */
-export async function runSimulatedDemo(host: DemoHost, cause: Pick<ClusterError, 'message' | 'fix'>): Promise<void> {
-  const { write } = host;
+export async function runSimulatedDemo(
+  host: DemoHost & Pick<ClusterHost, 'print'>,
+  cause: Pick<ClusterError, 'message' | 'fix'>,
+): Promise<void> {
+  const { write, print } = host;
   write('No real container runs in this demo. It uses simulated containers instead.\n');
-  write(`cause:  ${cause.message}\nfix:    ${cause.fix}\n\n`);
+  print(`cause:  ${cause.message}\nfix:    ${cause.fix}\n`);
   const { clusterIp, title } = await withControlPlane(host, (stateDirectory) =>
     showNginx({ ...host, stateDirectory }, (kubectl) => ({
       name: 'a simulated pod',
@@ -43,6 +47,7 @@ export async function runSimulatedDemo(host: DemoHost, cause: Pick<ClusterError,
     })),
   );
   write(`\nSimulated response from http://${clusterIp}/: ${title}\n`);
-  write(`The control plane has stopped. To start your own, run "coxswain ${controlPlaneArgs.join(' ')}".\n`);
+  print(`The control plane has stopped. To keep one running, run "coxswain ${controlPlaneArgs.join(' ')}".`);
+  print('For a simulated cluster in your browser, run "make playground" in the clone.');
   write('No real container ran. For real containers, apply the fix above and run the demo again.\n');
 }

@@ -69,6 +69,8 @@ export async function dockerChecks(env: Environment = process.env): Promise<read
     return engineChecks(await engineFacts(docker), address, existsSync('/proc/sys/net/bridge'));
   } catch (err) {
     const fix = err instanceof ClusterError && { fix: err.fix };
-    return [{ name: 'container engine', status: 'failed', detail: errorMessage(err), ...fix }];
+    // The message of a ClusterError already includes its cause.
+    const detail = err instanceof ClusterError ? err.message : errorMessage(err);
+    return [{ name: 'container engine', status: 'failed', detail, ...fix }];
   }
 }
