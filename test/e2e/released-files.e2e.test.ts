@@ -76,9 +76,12 @@ describe.each(['e91122d6', 'dfcad222'])('release %s', (release) => {
   });
 });
 
-describe('release b3a5255f', () => {
+describe.each([
+  ['b3a5255f', { kubeadm: '10.100.191.160', kind: '10.96.56.11', quick: '10.200.2.225' }],
+  ['1159e398', { kubeadm: '10.99.137.102', kind: '10.96.98.167', quick: '10.200.8.0' }],
+])('release %s', (release, serviceIps) => {
   const restore = (file: string): Promise<string> =>
-    run(`coxswain create sample --from "$SAMPLES/../b3a5255f/${file}"`);
+    run(`coxswain create sample --from "$SAMPLES/../${release}/${file}"`);
   const kubectl = (args: string): Promise<string> => run(`coxswain kubectl -n sample ${args}`);
   const get = (objects: string, fields: string): Promise<string> => kubectl(`get ${objects} -o jsonpath='${fields}'`);
 
@@ -111,7 +114,7 @@ describe('release b3a5255f', () => {
       'm-k8s 192.168.213.10 v1.38.0 Ready=True',
       'w1-k8s 192.168.213.101 v1.38.0 Ready=True',
     ]);
-    await expectSampleObjects('10.100.191.160');
+    await expectSampleObjects(serviceIps.kubeadm);
     expect(await run('coxswain kubectl -n kube-system get pods -l component=etcd -o name')).toBe('pod/etcd-m-k8s\n');
     expect(await get('deploy tiny', '{..containers[0].image} {..containers[0].imagePullPolicy}')).toBe('tiny:1 Never');
     expect(await kubectl('logs deploy/tiny')).toBe('loaded before the save\n');
@@ -120,12 +123,16 @@ describe('release b3a5255f', () => {
       expect(await run(`coxswain shell ${node} -- ls /etc/kubernetes/generated`)).toContain('config.yaml.orig');
       expect(await run(`coxswain shell ${node} -- cat /var/lib/kubelet/emulated-version`)).toContain('1.38');
     }
+    if (release === '1159e398') {
+      expect(await get('node w1-k8s', '{.status.capacity.pods}')).toBe('42');
+      expect(await run('coxswain shell w1-k8s -- systemctl is-active sample')).toBe('active\n');
+    }
   });
 
   test("kind-cluster-1.34.tar keeps its objects, volumes, both IP families and kind's settings", async () => {
     await restore('kind-cluster-1.34.tar');
     expect(await nodeRows()).toEqual(['sample-control-plane 192.168.213.10 v1.34.3 Ready=True']);
-    await expectSampleObjects('10.96.56.11');
+    await expectSampleObjects(serviceIps.kind);
     expect(await get('nodes', '{..spec.podCIDRs[*]}')).toBe('10.244.0.0/24 fd00:10:244::/64');
     expect(await get('nodes', '{..capacity.pods}')).toBe('50');
     expect(await get('nodes', '{..labels.ingress-ready}')).toBe('true');
@@ -135,7 +142,7 @@ describe('release b3a5255f', () => {
   test('quick-cluster-1.35.tar keeps its objects, volumes and Service range', async () => {
     await restore('quick-cluster-1.35.tar');
     expect(await nodeRows()).toEqual(['m-k8s 192.168.213.10 v1.35.6 Ready=True']);
-    await expectSampleObjects('10.200.2.225');
+    await expectSampleObjects(serviceIps.quick);
     expect(await get('servicecidr kubernetes', '{.spec.cidrs[*]}')).toBe('10.200.0.0/20');
   });
 });
@@ -160,7 +167,7 @@ test.each([
   expect(await run('coxswain kubectl -n sample get configmaps')).not.toContain('after-checkpoint');
 });
 
-describe.each(['e91122d6', 'dfcad222', 'b3a5255f'])('the settings of release %s', (release) => {
+describe.each(['e91122d6', 'dfcad222', 'b3a5255f', '1159e398'])('the settings of release %s', (release) => {
   const directory = `$SAMPLES/../${release}`;
 
   test.each([
