@@ -24,6 +24,7 @@ export class UserCluster {
   /** Returns the command's output. Rejects if it fails. */
   coxswain(args: readonly string[], input = ''): Promise<string> {
     const variables = [`KUBECONFIG=${this.home}/kubeconfig`, 'COXSWAIN_CLUSTER=dev', 'COXSWAIN_OFFLINE=1'];
+    variables.push(`DOCKER_HOST=unix://${this.home}/none.sock`);
     // A simulated user cannot read the checkout, and has the build on its PATH.
     const program = this.#user.checkout === repository ? [process.execPath, cli] : ['coxswain'];
     return this.#user.run([...this.#wrapper, 'env', ...variables, ...program, ...args], input);
