@@ -3,6 +3,7 @@
 #
 # Unpacks packages of any Debian suite into DIR, unless it exists. Their dependencies are not added. A package can also
 # be a pattern of apt-patterns(7). apt uses a private configuration here, so the host's package lists are unchanged.
+# With DEPENDENCIES_EXCEPT=REGEXP, it adds the dependencies whose names do not match.
 set -euo pipefail
 target=$(readlink -m "$1") suite=$2 architecture=$3; shift 3
 [ ! -e "$target" ] || exit 0
@@ -20,6 +21,11 @@ options=(-qq -o "Dir::Etc::sourcelist=$work/sources.list" -o "Dir::Etc::sourcepa
   -o "APT::Architecture=$architecture" -o "APT::Architectures=$architecture"
   -o APT::Sandbox::User=root -o Acquire::Languages=none)
 apt-get "${options[@]}" update --error-on=any
+if [ -n "${DEPENDENCIES_EXCEPT:-}" ]; then
+  apt-get "${options[@]}" install --simulate --no-install-recommends "$@" | awk '$1 == "Inst" {print $2}' > names
+  mapfile -t names < <(grep -Ev "$DEPENDENCIES_EXCEPT" names)
+  set -- "${names[@]}"
+fi
 apt-get "${options[@]}" download "$@"
 for package in *.deb; do dpkg-deb --extract "$package" root; done
 mv root "$target"
