@@ -271,7 +271,7 @@ bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (BASELI
 
 bench-images: node_modules cached-images ## Measure loading and building images (CHECKOUT, ONLY, WORKERS, IMAGE_MB, REBUILDS, BENCH_ROUNDS; needs root)
 
-bench-testing: build ## Measure the startup and rollback of test clusters (BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS, BENCH_ROLLBACK, BENCH_SERIES, CHECKOUT, BASELINE)
+bench-testing: build ## Measure the startup and rollback of test clusters (ONLY, BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS, BENCH_ROLLBACK, BENCH_SERIES, CHECKOUT, BASELINE)
 	@TESTCONTAINERS_RYUK_DISABLED=true npx tsx test/bench/testing/main.ts
 
 bench-etcd: node_modules dist/coxswain.cjs ## Compare etcd with ETCD_BIN (BENCH_SECONDS, BENCH_ROUNDS, BENCH_MEMBERS)

@@ -6,6 +6,8 @@
  * As root, it also measures rollbacks on the clusters of BENCH_ROLLBACK ("--quick --workers=2", one flag for each). It
  * compares them with the reset of CHECKOUT (this one), and runs a series of BENCH_SERIES (500). BASELINE=upstream adds
  * the deletion of a namespace on upstream's components.
+ *
+ * ONLY selects measurements of restarts.ts, such as "nginx crds", and skips all others.
  */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
@@ -13,6 +15,7 @@ import { promisify } from 'node:util';
 import { median } from '../../support/median.ts';
 import { packageSize } from './package-size.ts';
 import { runInParallel } from './parallel.ts';
+import { measureRestarts } from './restarts.ts';
 import { compareWithReset, measureSeries, measureUpstreamDeletion } from './rollbacks.ts';
 
 const numberOf = (name: string, fallback: number): number => Number(process.env[name] ?? fallback);
@@ -77,10 +80,13 @@ async function rollbacks(): Promise<void> {
     await compareWithReset([flag], CHECKOUT);
     if (series > 0) await measureSeries([flag], series);
   }
+  if (BENCH_ROLLBACK !== '') await measureRestarts();
   if (BASELINE === 'upstream') await measureUpstreamDeletion();
 }
 
 async function main(): Promise<void> {
+  const selected = process.env['ONLY']?.match(/[^\s,]+/g);
+  if (selected != null) return measureRestarts(selected);
   write(await packageSize());
   if (runs > 0) await inProcess();
   else write('skipped: control planes in a process (BENCH_RUNS=0)');

@@ -14,7 +14,7 @@ const rounds = 5;
 const seriesReference = 50;
 const seriesWindow = 20;
 
-function report(title: string, text: string): void {
+export function report(title: string, text: string): void {
   process.stdout.write(`${title.padEnd(58)} ${text}\n`);
 }
 
@@ -31,12 +31,16 @@ export async function prepareForTests(client: ApiClient): Promise<void> {
 /** Runs one test, and returns the milliseconds of the clean-up. */
 export async function timeCleanUp(client: ApiClient, cleanUp: () => Promise<unknown>): Promise<number> {
   await addShop(client, 'test');
+  return timeOf(cleanUp);
+}
+
+export async function timeOf(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now();
-  await cleanUp();
+  await work();
   return performance.now() - startMs;
 }
 
-async function medianOfRounds(count: number, round: () => Promise<number>): Promise<number> {
+export async function medianOfRounds(count: number, round: () => Promise<number>): Promise<number> {
   const times = [];
   for (let index = 0; index < count; index++) times.push(await round());
   return Math.round(median(times));
@@ -125,7 +129,7 @@ export function measureSeries(flags: readonly string[], count: number): Promise<
 }
 
 /** This cluster has no provisioner, so each claim gets a volume that was created for it. */
-function staticVolume(namespace: string, name: string): string {
+export function staticVolume(namespace: string, name: string, claim = 'web'): string {
   return `
 apiVersion: v1
 kind: PersistentVolume
@@ -133,7 +137,7 @@ metadata: {name: ${name}}
 spec:
   capacity: {storage: 2Gi}
   accessModes: [ReadWriteOnce]
-  claimRef: {namespace: ${namespace}, name: web}
+  claimRef: {namespace: ${namespace}, name: ${claim}}
   hostPath: {path: /var/lib/${name}, type: DirectoryOrCreate}`;
 }
 

@@ -12,6 +12,7 @@ import { untaintControlPlanes } from '../../../../pkg/cluster/bootstrap/control-
 import type { ClusterNode } from '../../../../pkg/cluster/contracts/node.ts';
 import { Progress } from '../../../../pkg/cluster/contracts/progress.ts';
 import { NamespaceDriver } from '../../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
+import type { NamespaceNode } from '../../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { ownInstallation } from '../../../../pkg/cluster/host/package-directory.ts';
 import { checkResult } from '../../../../pkg/cluster/host/run-command.ts';
 import { ImageStore } from '../../../../pkg/cluster/images/node-images/image-store.ts';
@@ -96,6 +97,10 @@ export class UpstreamCluster implements Contender {
     // An interrupted run leaves its nodes.
     await driver.down({ purge: false });
     return new UpstreamCluster(driver, images);
+  }
+
+  get firstNode(): NamespaceNode {
+    return must(this.#driver.nodes()[0], 'a cluster has a node');
   }
 
   /** Like kind without --wait, this returns when the workers have joined, whether or not the nodes are ready. */
