@@ -6,7 +6,10 @@ let controlPlane;
 beforeAll(async () => {
   controlPlane = await startControlPlane({ nodes: 2 });
 }, 60_000);
-afterEach(() => controlPlane.reset(), 60_000);
+afterEach(() => {
+  controlPlane.faults.clear();
+  return controlPlane.reset();
+}, 60_000);
 afterAll(() => controlPlane.stop(), 60_000);
 
 test('a pod is scheduled and runs', async () => {
