@@ -31,7 +31,8 @@ optional=(
 )
 tests=(
   etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap xz-utils=xz ruby=ruby
-  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest zstd=zstd
+  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest python3-pip=pip3
+  zstd=zstd
 )
 # Only "make test-all" and the benchmarks need these.
 [ "$scope" = --test ] || tests+=(

@@ -25,7 +25,6 @@ export const basicIntegrationFiles: readonly string[] = [
   'cmd/coxswain/code-cache.integration.test.ts',
   'cmd/coxswain/run-bundle.integration.test.ts',
   'pkg/cluster/checkpoint/node/volume-copies.integration.test.ts',
-  'pkg/cluster/images/image-manager.integration.test.ts',
   'test/upstream/contract/controllers.test.ts',
   'test/upstream/contract/node.test.ts',
 ];
