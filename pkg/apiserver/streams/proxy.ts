@@ -68,8 +68,7 @@ function direct(where: ProxyTarget): Backend {
 async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing: Outgoing): Promise<void> {
   const { request: incoming, response, upgrade, proxyPath, method, signal } = request;
   const path = canonicalPath(incoming.url ?? '');
-  const [, ...query] = (incoming.url ?? '').split('?');
-  const queryPart = query.length === 0 ? '' : `?${query.join('?')}`;
+  const queryPart = /\?.+/s.exec(incoming.url ?? '')?.[0] ?? '';
   const describe = (err: Error): string => `error trying to reach service: ${dialText(where, err)}`;
   const backendPath = proxyPath === '' ? '/' : proxyPath;
   // As on upstream, the prefix is the whole path if cleaning has changed the end of it.

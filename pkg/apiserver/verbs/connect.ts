@@ -17,7 +17,7 @@ export async function connect(target: Target, handler: ConnectHandler): Promise<
   const { info, request, response, upgrade } = exchange;
   if (info.subresource === 'log') {
     // A log is always text, but upstream negotiates the format of an object first.
-    negotiate(request.headers.accept, '', info.query, { transforms: new Set(), stream: false, collection: false });
+    negotiate(request.headers.accept, '', info.query, { plainFormats: ['json', 'yaml', 'protobuf'] });
   } else {
     if (info.query.has('dryRun')) throw badRequest('dryRun is not supported');
     await admit(
