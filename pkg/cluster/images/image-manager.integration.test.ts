@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
+import { installed, testWith } from '../../base/testing/host-features.ts';
 import { managerWithoutNodes } from '../testing/image-manager.ts';
 import {
   descriptorOf,
@@ -82,7 +83,7 @@ test('every image of an archive keeps its ID, and loading again moves the tags a
   expect(blobNames()).toHaveLength(blobCount);
 });
 
-test.each(['manifest', 'index'] as const)(
+testWith(installed('zstd')).each(['manifest', 'index'] as const)(
   'an OCI image keeps the digest of its %s, also after a build',
   async (top) => {
     const image = sampleImage('own');
