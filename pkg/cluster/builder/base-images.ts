@@ -2,7 +2,7 @@
  * BuildKit asks for the digest of every base image in every build. That keeps the cluster's images current, but other
  * registries are slow, limit their requests, and may be unreachable. So their tags are pinned after the first pull.
  */
-import { imageName } from '../images/oci/layout-index.ts';
+import { digestOfName, imageName, isPulledImage, topDigest } from '../images/oci/layout-index.ts';
 import { hostnameOf, isLoopback } from '../images/outbound/host-proxy.ts';
 import { allImages, userImages, type ImagePlaces } from '../images/store/cluster-images.ts';
 import type { BuildCache, ImageDigests } from './build-cache.ts';
@@ -26,6 +26,12 @@ export function validPins(
     return blobs.find({ digest }) !== undefined;
   };
   return Object.fromEntries(Object.entries(pins).filter(([name, digest]) => isValid(name, digest)));
+}
+
+/** Returns the tags that `docker pull` has delivered. As in Docker, builds use those images unless they have --pull. */
+export function pulledTags(places: ImagePlaces): ImageDigests {
+  const rows = userImages(places).filter((row) => isPulledImage(row) && digestOfName(imageName(row)) === undefined);
+  return Object.fromEntries(rows.map((row) => [imageName(row), topDigest(row)]));
 }
 
 /** Returns the source policy with which BuildKit uses these digests. */

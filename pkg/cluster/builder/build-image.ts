@@ -9,7 +9,7 @@ import { removePath } from '../host/removal.ts';
 import { namedRow } from '../images/oci/image-archives.ts';
 import { layoutImages } from '../images/oci/layout-index.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
-import { validPins } from './base-images.ts';
+import { pulledTags, validPins } from './base-images.ts';
 import { BuildCache, contextCopyName } from './build-cache.ts';
 import { BuildOutput } from './build-output.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from './build-request.ts';
@@ -47,7 +47,8 @@ async function runSteps(request: BuildRequest, setup: BuildSetup): Promise<void>
   const { stateDirectory, cache, network, directory, progress, signal } = setup;
   const places = imagePlaces(stateDirectory);
   const checksRegistries = request.pulls || request.platform !== undefined;
-  const pins = checksRegistries ? {} : validPins(cache.record.baseImages, cache, places, network.offline);
+  const earlierPulls = validPins(cache.record.baseImages, cache, places, network.offline);
+  const pins = checksRegistries ? {} : { ...earlierPulls, ...pulledTags(places) };
   const contextKey = await claimContextKey(cache, directoryContexts(request), signal);
   const dockerfile = adaptDockerfile(request.dockerfile, { isOffline: network.offline });
   const output = new BuildOutput();

@@ -24,7 +24,14 @@ import { allImages, clusterBlobStores, userImages, type ImagePlaces } from './st
 import { namedRow } from './oci/image-archives.ts';
 import type { ImageSource } from './sources/image-source.ts';
 import type { ImageUser } from './retention/image-users.ts';
-import { digestOfName, fullImageName, imageName } from './oci/layout-index.ts';
+import {
+  digestOfName,
+  fullImageName,
+  imageName,
+  isPulledImage,
+  markPulled,
+  type LayoutImage,
+} from './oci/layout-index.ts';
 import { findImages, listImages, type ListedImage } from './list-images.ts';
 import { loadedImage, stageImages, type LoadedImage } from './load-images.ts';
 import { OciLayout, type StoredLayer } from './oci/oci-layout.ts';
@@ -155,7 +162,7 @@ export class ImageManager {
     const row = userImages(work.places).find((each) => imageName(each) === name);
     const image = row && stores.image(row);
     if (image === undefined || (image.config.digest !== id && targetOfImage(image).digest !== id)) return undefined;
-    return this.#stageStored(work, image);
+    return { ...(await this.#stageStored(work, image)), isPulled: row !== undefined && isPulledImage(row) };
   }
 
   async #stageStored(work: Work, image: StoredImage): Promise<StagedImage> {
@@ -167,7 +174,11 @@ export class ImageManager {
   async #add(work: Work, staged: readonly StagedImage[], architecture: string): Promise<readonly LoadedImage[]> {
     const { registryDigest } = this.#host;
     const stores = storesWithWork(work.places, work.directory);
-    const lookingUp = Promise.all(staged.map(async (image) => loadedRow(image, await registryDigest?.(image.name))));
+    const rowFor = async (image: StagedImage): Promise<LayoutImage> =>
+      image.isPulled === true
+        ? markPulled(loadedRow(image, undefined))
+        : loadedRow(image, await registryDigest?.(image.name));
+    const lookingUp = Promise.all(staged.map(rowFor));
     const ids = new Map<string, string>();
     for (const stagedImage of staged) {
       const image = must(stores.image(loadedRow(stagedImage, undefined)), 'a staged image is complete');

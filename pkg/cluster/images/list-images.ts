@@ -5,7 +5,16 @@ import { listDirectory } from '../host/proc.ts';
 import { blobsOfImage } from './oci/blob-stores.ts';
 import { builtInIdsOnNode, isComponentImage } from './store/built-in-images.ts';
 import { allImages, clusterBlobStores, loadedImages, savedImages, type ImagePlaces } from './store/cluster-images.ts';
-import { digestName, digestOfName, fullImageName, imageName, isImageId, topDigest } from './oci/layout-index.ts';
+import {
+  digestName,
+  digestOfName,
+  fullImageName,
+  imageName,
+  isImageId,
+  isPulledImage,
+  topDigest,
+  type LayoutImage,
+} from './oci/layout-index.ts';
 import type { NodeImage } from './node-images/node-runtime.ts';
 import { readReplacedBuilds } from './retention/replaced-builds.ts';
 
@@ -41,19 +50,22 @@ function registryImages(places: ImagePlaces): readonly ListedImage[] {
   const rows = allImages(places);
   const tagged = rows.filter((row) => digestOfName(imageName(row)) === undefined);
   const digestNamesOfTags = new Set(tagged.map((row) => digestName(imageName(row), topDigest(row))));
+  const sourceKind = (row: LayoutImage): ImageSourceKind => {
+    if (loaded.has(imageName(row))) return isPulledImage(row) ? 'pulled' : 'loaded';
+    return restored.has(imageName(row)) ? 'restored' : 'built-in';
+  };
   return rows
     .filter((row) => !digestNamesOfTags.has(imageName(row)))
     .map((row) => {
       const name = imageName(row);
       const image = stores.image(row);
       const blobs = image === undefined ? [] : blobsOfImage(image);
-      const otherSource = restored.has(name) ? 'restored' : 'built-in';
       return {
         name,
         id: image?.config.digest ?? '',
         digest: topDigest(row),
         bytes: blobs.reduce((sum, { size = 0 }) => sum + size, 0),
-        source: loaded.has(name) ? 'loaded' : otherSource,
+        source: sourceKind(row),
         nodes: [],
       };
     });

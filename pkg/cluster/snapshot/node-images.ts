@@ -9,8 +9,10 @@ import {
   digestName,
   digestOfName,
   imageName,
+  isPulledImage,
   loadedAnnotation,
   loadedNames,
+  markPulled,
   replacedAnnotation,
   topDigest,
   type LayoutImage,
@@ -89,5 +91,7 @@ export function imagesToSave(
       }
     }
   }
-  return { images: [...images.values()], incomplete: [...incomplete] };
+  const pulledNames = new Set(userImages(places).filter(isPulledImage).map(imageName));
+  const rows = [...images].map(([name, image]) => (pulledNames.has(name) ? markPulled(image) : image));
+  return { images: rows, incomplete: [...incomplete] };
 }

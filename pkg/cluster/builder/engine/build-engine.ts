@@ -12,6 +12,7 @@ import { currentRootfs } from '../../host/rootfs.ts';
 import { hostPidOfNode, nodePids } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
+import { resolveTag } from '../../images/outbound/registry-digest.ts';
 import { cacheOf, sandboxOf } from '../../state/layout.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
@@ -23,8 +24,8 @@ import { builderSockets } from '../socket-paths.ts';
 import type { BuilderFiles } from '../toolbox-files.ts';
 import { engineFiles } from './engine-config.ts';
 import { startEngineProcess, type EngineLaunch } from './engine-process.ts';
-import { ContainerdImageSides } from './image-sides.ts';
-import { ImageSync } from './image-sync.ts';
+import { EngineNames } from './engine-names.ts';
+import { ContainerdImageTransfer } from './image-transfer.ts';
 import type { Stoppable } from './on-demand.ts';
 import { RegistryGateway } from './registry-gateway.ts';
 
@@ -43,9 +44,11 @@ export interface EngineSetup extends EngineCluster, Pick<RunningSandbox, 'config
 /** A running dockerd that is connected to its cluster. */
 export interface BuildEngine extends Stoppable {
   readonly socket: string;
-  readonly images: Pick<ImageSync, 'reconcile' | 'beginChange'>;
-  readonly gateway: Pick<RegistryGateway, 'admitRegistry'>;
+  readonly names: EngineNames;
+  readonly gateway: Pick<RegistryGateway, 'admitRegistry' | 'preferRegistry'>;
 }
+
+const resolveMsMax = 30_000;
 
 async function collectFiles({ config, deployDirectory, env }: EngineSetup, node: ClusterNode): Promise<BuilderFiles> {
   return engineFiles({
@@ -94,29 +97,35 @@ export async function startBuildEngine(setup: EngineSetup): Promise<BuildEngine>
 
   const daemons = await startEngineProcess({ ...setup, programs, pids, files: await collectFiles(setup, node) });
   const frontend = createFrontend(setup, pids);
+  const registries = { network: config.network, env: setup.env };
+  const socket = path.join(sockets, builderSockets.containerd);
+  const transfer = new ContainerdImageTransfer({ stateDirectory, socket, registries, load });
+  const names = new EngineNames(transfer, cache.directory);
   const gateway = new RegistryGateway({
     uplinkSocket: setup.uplinkSocket,
     key: config.key,
     network: config.network,
     openPort: (address, port) => openPortBeside(stateDirectory, daemons.pid, address, port),
     frontend,
+    resolveHiddenTag: async (name, login) =>
+      transfer.hidesRegistry(name) ? resolveTag(name, { ...registries, login }, resolveMsMax) : undefined,
   });
-  const sides = new ContainerdImageSides(stateDirectory, path.join(sockets, builderSockets.containerd), load);
   const stop = async (): Promise<void> => {
-    sides.close();
+    transfer.close();
     await gateway.close();
     await frontend.close();
     await daemons.stop().catch((err: unknown) => logger.warn({ cause: errorMessage(err) }, 'cannot sync the cache'));
   };
   try {
     await gateway.start();
+    await names.untagForeignImages();
   } catch (err) {
     await stop();
     throw err;
   }
   return {
     socket: path.join(sockets, builderSockets.dockerd),
-    images: new ImageSync(sides, cache.pathOf(cacheParts.engine)),
+    names,
     gateway,
     // A node that has restarted has another network namespace.
     isUsable: () => daemons.isRunning() && nodePids(root, node.name)?.[1] === pids[1],

@@ -4,31 +4,25 @@ import type { IncomingHttpHeaders } from 'node:http2';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { errorMessage } from '../../../base/errors.ts';
-import { responseTo } from '../../../base/http/client-response.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { BuildEngine } from './build-engine.ts';
+import { forwardToDockerd, requestUrl, routeName } from './dockerd-requests.ts';
 import { editTransferredFiles } from './file-transfer.ts';
 import { relayGrpc, type CallHooks } from './grpc-relay.ts';
 import { withoutLongHeaders } from './long-headers.ts';
+import { namingAction, serveNamingRequest } from './naming-request.ts';
+import { solveHooks } from './solve-call.ts';
 
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
   readonly editDockerfile: (text: string) => string;
-  readonly afterBuild: (engine: BuildEngine) => void;
+  /** Is called after each request that can make the engine's data grow. */
+  readonly afterChange: (engine: BuildEngine) => void;
 }
 
-const namingRoute = /^POST \/(build|images\/(load|create|.+\/tag))$/;
+const removalRoute = /^(DELETE \/images\/.+|POST \/images\/prune)$/;
 const solveMethod = '/moby.buildkit.v1.Control/Solve';
 const noContainersMessage =
   'the engine of "coxswain docker-env" only builds images; use "kubectl run", or see "coxswain docker-env --unset"';
-
-const requestUrl = ({ url = '/' }: IncomingMessage): URL => new URL(url, 'http://docker');
-
-/** Returns the method and the path, without the version of the API. */
-function routeName(request: IncomingMessage): string {
-  return `${request.method} ${requestUrl(request).pathname.replace(/^\/v[\d.]+\//, '/')}`;
-}
 
 function sendJson(response: ServerResponse, status: number, body: object): void {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
@@ -43,48 +37,12 @@ export function sendDockerError(response: ServerResponse, status: number, messag
   }
 }
 
-function beginChange(engine: BuildEngine): () => Promise<void> {
-  const finish = engine.images.beginChange();
-  return () =>
-    finish().catch((cause: unknown) => {
-      const fix = cause instanceof ClusterError ? `; ${cause.fix}` : '';
-      throw new Error(`cannot load the image on the nodes: ${errorMessage(cause)}${fix}`, { cause });
-    });
-}
-
-function forward(engine: BuildEngine, request: IncomingMessage, response: ServerResponse): Promise<IncomingMessage> {
-  const url = requestUrl(request);
-  // The classic builder would connect its steps to the engine's bridge, which leads nowhere.
-  if (routeName(request) === 'POST /build' && url.searchParams.get('networkmode') !== 'none') {
-    url.searchParams.set('networkmode', 'host');
-  }
-  const { method, headers } = request;
-  const path = url.pathname + url.search;
-  const upstream = httpRequest({ socketPath: engine.socket, path, method, headers, agent: false });
-  response.on('close', () => upstream.destroy());
-  return responseTo(upstream, request);
-}
-
-async function relayChange(engine: BuildEngine, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const finishChange = beginChange(engine);
-  const upstream = await forward(engine, request, response);
-  // The headers go out with the first message. Without a length, the client waits for the end.
-  response.statusCode = upstream.statusCode ?? 502;
-  for (const [name, value] of Object.entries(upstream.headers)) {
-    if (name !== 'content-length' && value !== undefined) {
-      response.setHeader(name, value);
-    }
-  }
-  await pipeline(upstream, response, { end: false }).finally(finishChange);
-  response.end();
-}
-
 async function relayRequest(engine: BuildEngine, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const [, registry] = /^POST \/images\/([^/]+)\/.+\/push$/.exec(routeName(request)) ?? [];
   if (registry !== undefined) {
     await engine.gateway.admitRegistry(registry);
   }
-  const upstream = await forward(engine, request, response);
+  const upstream = await forwardToDockerd(engine.socket, request, response);
   response.writeHead(upstream.statusCode ?? 502, upstream.headers).flushHeaders();
   await pipeline(upstream, response);
 }
@@ -115,14 +73,19 @@ export async function serveDockerRequest(
     return sendJson(response, 200, { stream: 'Coxswain skips this push, because every node has the image.\n' });
   }
   await options.useEngine(async (engine) => {
-    if (route === 'POST /build' || route.includes(' /images/')) {
-      await engine.images.reconcile();
+    const action = namingAction(request);
+    if (action !== undefined || route.includes(' /images/') || route === 'GET /system/df') {
+      await engine.names.followCluster();
     }
-    if (!response.destroyed) {
-      await (namingRoute.test(route) ? relayChange : relayRequest)(engine, request, response);
+    if (response.destroyed) {
+      return;
     }
-    if (route === 'POST /build') {
-      options.afterBuild(engine);
+    if (action !== undefined) {
+      await serveNamingRequest(engine, action, request, response).finally(() => options.afterChange(engine));
+    } else if (removalRoute.test(route)) {
+      await engine.names.withRemoval(() => relayRequest(engine, request, response));
+    } else {
+      await relayRequest(engine, request, response);
     }
   });
 }
@@ -157,14 +120,14 @@ export async function serveDockerUpgrade(
     const hooksFor = (headers: IncomingHttpHeaders): CallHooks => {
       if (headers[':path'] === solveMethod) {
         hasBuilt = true;
-        return { beforeSuccess: beginChange(engine) };
+        return solveHooks(engine);
       }
       const isDockerfile = headers['dir-name'] === 'dockerfile';
       return isDockerfile ? { responseFilter: editTransferredFiles(options.editDockerfile) } : {};
     };
     // BuildKit waits only five seconds for a session, so that must not wait for a load.
     if (route === 'POST /grpc') {
-      await engine.images.reconcile();
+      await engine.names.followCluster();
     }
     const upgraded = await upgradeAtEngine(engine, request);
     const daemon = route === 'POST /grpc' ? await withoutLongHeaders(upgraded, dirname(engine.socket)) : upgraded;
@@ -176,7 +139,7 @@ export async function serveDockerUpgrade(
     client.write('HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: h2c\r\n\r\n');
     await (route === 'POST /grpc' ? relayGrpc(client, daemon, hooksFor) : relayGrpc(daemon, client, hooksFor));
     if (hasBuilt) {
-      options.afterBuild(engine);
+      options.afterChange(engine);
     }
   });
 }

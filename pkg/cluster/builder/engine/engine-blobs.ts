@@ -6,10 +6,15 @@ import { ignoreErrno } from '../../../base/errors.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { BlobStores, targetOfImage, type StoredImage } from '../../images/oci/blob-stores.ts';
 import { namedRow } from '../../images/oci/image-archives.ts';
+import { markPulled } from '../../images/oci/layout-index.ts';
 import { linkOrCopy } from '../../images/oci/oci-layout.ts';
 import { clusterBlobStores, contentStore, imagePlaces } from '../../images/store/cluster-images.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
+
+export interface EngineImage extends StoredImage {
+  readonly isPulled?: boolean;
+}
 
 export const engineContainerdRoot = (cache: BuildCache): string => cache.pathOf(cacheParts.engine, 'containerd');
 
@@ -43,12 +48,15 @@ async function dropSecondCopies(
 /** Loads images of the engine on all nodes. */
 export async function loadEngineImages(
   stateDirectory: string,
-  images: readonly StoredImage[],
+  images: readonly EngineImage[],
   load: LoadLayout,
 ): Promise<readonly LoadedImage[]> {
   const cache = new BuildCache(stateDirectory);
   const loaded = await cache.withDirectory(async (layout) => {
-    const manifests = images.map((image) => namedRow(image.name, targetOfImage(image)));
+    const manifests = images.map((image) => {
+      const row = namedRow(image.name, targetOfImage(image));
+      return image.isPulled === true ? markPulled(row) : row;
+    });
     await createEngineLayout(cache, layout);
     await writeFile(path.join(layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
     return load(layout);

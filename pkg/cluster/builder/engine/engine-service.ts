@@ -42,7 +42,7 @@ class EngineService {
     this.#api = {
       useEngine: (work) => this.#engine.use(work),
       editDockerfile: (text) => adaptDockerfile(text, { isOffline: setup.config.network.offline }),
-      afterBuild: (engine) => void this.#trim(engine, this.#cache.record.dockerEnv?.cacheBytesMax),
+      afterChange: (engine) => void this.#trim(engine, this.#cache.record.dockerEnv?.cacheBytesMax),
     };
   }
 
@@ -90,7 +90,7 @@ class EngineService {
       try {
         await this.#trimming;
         // BuildKit then finds the blobs of the cluster's base images, and does not copy them.
-        await engine.images.reconcile();
+        await engine.names.followCluster();
         response.flushHeaders();
         await released;
       } finally {

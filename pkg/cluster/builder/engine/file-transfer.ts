@@ -1,8 +1,8 @@
 /** The stream in which a client sends a directory to BuildKit. */
-import { Transform } from 'node:stream';
+import type { Transform } from 'node:stream';
 import protobuf from 'protobufjs/light.js';
 import { assert } from '../../../base/assert.ts';
-import { frameMessage, MessageReader } from '../../../transport/grpc/message-reader.ts';
+import { buildKitMessageBytesMax, messageFilter } from './message-filter.ts';
 
 interface TransferPacket {
   readonly type: number;
@@ -16,21 +16,18 @@ const transferPacket = protobuf.Type.fromJSON('Packet', {
   fields: { type: { id: 1, type: 'int32' }, id: { id: 3, type: 'uint32' }, data: { id: 4, type: 'bytes' } },
 });
 const dataType = 2;
-/** BuildKit's limit for a message, and for a Dockerfile. */
-const bytesMax = 16 * 2 ** 20;
 
 /** Returns a filter for that stream that passes the text of each file through `edit`. */
 export function editTransferredFiles(edit: (text: string) => string): Transform {
-  const reader = new MessageReader(bytesMax);
   const contents = new Map<number, string>();
-  const replace = (message: Buffer): readonly Buffer[] => {
+  return messageFilter((message) => {
     const { type, id, data } = transferPacket.decode(message) as unknown as TransferPacket;
     if (type !== dataType) {
       return [message];
     }
     // This encoding keeps every byte as it is.
     const text = (contents.get(id) ?? '') + Buffer.from(data).toString('latin1');
-    assert(text.length <= bytesMax, 'a Dockerfile is within the limit of BuildKit');
+    assert(text.length <= buildKitMessageBytesMax, 'a Dockerfile is within the limit of BuildKit');
     contents.set(id, text);
     if (data.length > 0) {
       return [];
@@ -38,16 +35,5 @@ export function editTransferredFiles(edit: (text: string) => string): Transform 
     const edited = Buffer.from(edit(text), 'latin1');
     const packet = Buffer.from(transferPacket.encode({ type, id, data: edited }).finish());
     return edited.length === 0 ? [message] : [packet, message];
-  };
-  return new Transform({
-    transform(chunk: Buffer, _, done) {
-      try {
-        const messages: Buffer[] = [];
-        const error = reader.push(chunk, (message) => messages.push(...replace(message)));
-        done(error && new Error(`invalid message: ${error.kind}`), Buffer.concat(messages.map(frameMessage)));
-      } catch (err) {
-        done(err as Error);
-      }
-    },
   });
 }

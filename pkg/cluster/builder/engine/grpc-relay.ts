@@ -4,10 +4,14 @@ import type { Duplex, Transform } from 'node:stream';
 import { attempt, errorMessage } from '../../../base/errors.ts';
 
 export interface CallHooks {
+  /** Changes the messages of the request. */
+  readonly requestFilter?: Transform;
   /** Changes the messages of the response. */
   readonly responseFilter?: Transform;
   /** Runs before the caller learns that the call has succeeded. If it rejects, the call fails. */
   readonly beforeSuccess?: () => Promise<void>;
+  /** Runs when the call has ended, whatever its result. */
+  readonly onClose?: () => void;
 }
 
 const unknownErrorStatus = '2';
@@ -54,7 +58,8 @@ function relayCall(call: ServerHttp2Stream, upstream: ClientHttp2Stream, hooks: 
     }
   };
   call.on('close', () => upstream.close(constants.NGHTTP2_CANCEL)).on('wantTrailers', () => void finish());
-  call.pipe(upstream);
+  call.on('close', () => hooks.onClose?.());
+  (hooks.requestFilter ? call.pipe(hooks.requestFilter).on('error', cancel) : call).pipe(upstream);
   upstream.on('trailers', (headers: IncomingHttpHeaders) => {
     trailers = headers;
   });

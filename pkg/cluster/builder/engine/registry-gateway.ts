@@ -6,6 +6,8 @@ import { responseTo } from '../../../base/http/client-response.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import { splice } from '../../../base/splice.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
+import { isDigest } from '../../images/oci/oci.ts';
+import type { RegistryLogin } from '../../images/outbound/host-credentials.ts';
 import { hostnameOf, isLoopback, portOf } from '../../images/outbound/host-proxy.ts';
 import { mirrorApi, registryApi } from '../../images/outbound/hosts-files.ts';
 import { keyHeader, redirectToNextHost } from '../../images/registry/layout-registry.ts';
@@ -24,6 +26,8 @@ export interface GatewayOptions {
   /** Listens in the engine's network namespace. */
   readonly openPort: (address: string, port: number) => Promise<Server>;
   readonly frontend: Pick<FrontendServer, 'serveImage'>;
+  /** If a loaded image has this name, returns what the registry has under it. */
+  readonly resolveHiddenTag: (name: string, login: RegistryLogin | undefined) => Promise<string | undefined>;
 }
 
 /**
@@ -37,6 +41,8 @@ export class RegistryGateway {
   );
   /** By address and port. */
   readonly #listeners = new Map<string, Promise<Server>>();
+  /** The running pulls of names that loaded images have. */
+  readonly #pulls = new Set<{ readonly name: string; readonly digest: string }>();
   constructor(options: GatewayOptions) {
     this.#options = options;
     this.#server.on('connect', (request, client, head) => this.#tunnel(request, client, head));
@@ -62,6 +68,27 @@ export class RegistryGateway {
     if (!this.#options.network.offline && URL.canParse(`https://${registry}`)) {
       await this.#relayLoopback(registryApi(registry));
     }
+  }
+
+  /**
+   * Lets `docker pull` replace a loaded image with the registry's, until the result is called. Returns undefined unless
+   * both exist.
+   */
+  async preferRegistry(name: string, login: RegistryLogin | undefined): Promise<(() => void) | undefined> {
+    const digest = await this.#options.resolveHiddenTag(name, login);
+    if (!isDigest(digest)) {
+      return undefined;
+    }
+    const pull = { name, digest };
+    this.#pulls.add(pull);
+    return () => void this.#pulls.delete(pull);
+  }
+
+  /** Returns the path with the registry's digest in the place of a tag that is being pulled. */
+  #withPulledDigest(registry: string, pathname: string): string {
+    const [, repository, tag] = /^\/v2\/(.+)\/manifests\/([^/]+)$/.exec(pathname) ?? [];
+    const pull = [...this.#pulls].findLast(({ name }) => name === `${registry}/${repository}:${tag}`);
+    return pull === undefined ? pathname : `/v2/${repository}/manifests/${pull.digest}`;
   }
 
   async #listen(address: string, port: number, accept: (client: Duplex) => void): Promise<void> {
@@ -122,13 +149,14 @@ export class RegistryGateway {
 
   /** Returns undefined if the engine must ask the next host. */
   async #askClusterRegistry(request: IncomingMessage): Promise<IncomingMessage | undefined> {
-    const { pathname, searchParams } = new URL(request.url ?? '/', 'http://gateway');
+    const { pathname, search, searchParams } = new URL(request.url ?? '/', 'http://gateway');
     const registry = searchParams.get('ns');
     // An ADD instruction can name any URL, and the uplink also has the user's logins.
     if (!pathname.startsWith('/v2/') || registry === null) {
       throw new RegistryError(404, 'UNSUPPORTED', 'not found');
     }
-    const upstream = await this.#askUplink(request, { [keyHeader]: this.#options.key });
+    const path = this.#withPulledDigest(registry, pathname) + search;
+    const upstream = await this.#askUplink(request, { [keyHeader]: this.#options.key }, path);
     if (upstream.statusCode !== 401 && upstream.statusCode !== 404) {
       return upstream;
     }
@@ -138,8 +166,12 @@ export class RegistryGateway {
     return undefined;
   }
 
-  #askUplink(request: IncomingMessage, headers: Readonly<Record<string, string>>): Promise<IncomingMessage> {
-    const { url: path, method } = request;
+  #askUplink(
+    request: IncomingMessage,
+    headers: Readonly<Record<string, string>>,
+    path = request.url,
+  ): Promise<IncomingMessage> {
+    const { method } = request;
     const options = { socketPath: this.#options.uplinkSocket, path, method, agent: false };
     return responseTo(httpRequest({ ...options, headers: { ...request.headers, ...headers } }), request);
   }

@@ -4,7 +4,8 @@ import type { NetworkSettings, RegistryMirror } from '../../config/cluster-setti
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
 import { PushedImages } from '../../images/registry/pushed-images.ts';
-import { type ContainerLookup, registryDigest } from '../../images/outbound/registry-digest.ts';
+import { registryDigest } from '../../images/outbound/registry-digest.ts';
+import type { ContainerLookup } from '../../images/outbound/registry-requests.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import type { NodeImagesOptions } from '../../images/registry/layout-registry.ts';
@@ -57,6 +58,8 @@ export function nodeImagesOptions(
   const { saved, replaced } = imagePlaces(path.dirname(root));
   const port = network.localRegistryPort;
   const advice = 'load it with "coxswain load IMAGE", or run "coxswain start --offline=false" to pull it';
+  const isOffline = (name: string): boolean =>
+    network.offline && !network.mirrors.some(({ registry }) => registry === name);
   return {
     // A Docker Engine cannot send the key.
     key: runtime === 'containerd' ? key : undefined,
@@ -65,9 +68,7 @@ export function nodeImagesOptions(
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
     registryDigest: (name) => registryDigest(name, network, process.env, containerUrl),
-    advice: (name) =>
-      network.offline && !network.mirrors.some(({ registry }) => registry === name)
-        ? `the cluster is offline: ${advice}`
-        : undefined,
+    isOffline,
+    advice: (name) => (isOffline(name) ? `the cluster is offline: ${advice}` : undefined),
   };
 }

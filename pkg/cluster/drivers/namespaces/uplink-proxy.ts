@@ -10,7 +10,7 @@ import { hostnameOf, portOf } from '../../images/outbound/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/outbound/hosts-files.ts';
 import { RegistryError, statusText } from '../../images/registry/registry-api.ts';
-import type { ContainerLookup } from '../../images/outbound/registry-digest.ts';
+import type { ContainerLookup } from '../../images/outbound/registry-requests.ts';
 
 const dialMsMax = 25_000;
 /** The request headers that a registry needs. The others belong to one connection, or hold the node's key. */

@@ -31,7 +31,7 @@ import { UplinkProxy } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import { nodeDirectory, userCacheFiles } from '../../state/layout.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
-import type { ContainerLookup } from '../../images/outbound/registry-digest.ts';
+import type { ContainerLookup } from '../../images/outbound/registry-requests.ts';
 
 export interface UplinkOptions {
   /** The directory of the cluster's namespaces and nodes. */

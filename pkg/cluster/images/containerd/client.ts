@@ -20,6 +20,11 @@ export interface TemporarySnapshot {
   readonly mounts: readonly SnapshotMount[];
 }
 
+export interface ImageRecord {
+  readonly name: string;
+  readonly target: Descriptor;
+}
+
 export interface Lease {
   readonly id: string;
   readonly labels?: Labels;
@@ -154,11 +159,13 @@ export class ContainerdClient {
     return response?.image?.target;
   }
 
-  /** Returns the digests of all images, by their names. */
-  async imageDigests(): Promise<Readonly<Record<string, string>>> {
-    type Response = { readonly images?: readonly { readonly name: string; readonly target: Descriptor }[] };
-    const { images = [] } = await this.#call<Response>('images.v1.Images', 'List', {});
-    return Object.fromEntries(images.map(({ name, target }) => [name, target.digest]));
+  async images(): Promise<readonly ImageRecord[]> {
+    const { images = [] } = await this.#call<{ readonly images?: readonly ImageRecord[] }>(
+      'images.v1.Images',
+      'List',
+      {},
+    );
+    return images;
   }
 
   async setImage(name: string, target: Descriptor): Promise<void> {

@@ -12,6 +12,9 @@ export const nameAnnotation = 'io.containerd.image.name';
 /** Marks an image that the user loaded. */
 export const loadedAnnotation = 'io.coxswain.image.loaded';
 
+/** Marks a loaded image that `docker pull` has delivered. It does not take precedence over its registry. */
+const pulledAnnotation = 'io.coxswain.image.pulled';
+
 /** What `registryDigest` returned for the name of a loaded image, when it was loaded. */
 export const registryDigestAnnotation = 'io.coxswain.image.registry-digest';
 
@@ -52,6 +55,14 @@ export function imageName({ annotations }: LayoutImage): string {
 
 export function markLoaded(image: LayoutImage): LayoutImage {
   return { ...image, annotations: { ...image.annotations, [loadedAnnotation]: 'true' } };
+}
+
+export function markPulled(image: LayoutImage): LayoutImage {
+  return { ...image, annotations: { ...image.annotations, [pulledAnnotation]: 'true' } };
+}
+
+export function isPulledImage({ annotations }: LayoutImage): boolean {
+  return annotations?.[pulledAnnotation] !== undefined;
 }
 
 /** Returns the text of an index.json that lists these images. */

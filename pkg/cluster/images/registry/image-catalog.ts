@@ -4,6 +4,7 @@ import { formerImageTag, unversionedImageTag } from '../../../base/kubernetes-ve
 import { withoutTag } from '../../../cri/client/image-name.ts';
 import {
   imageName,
+  isPulledImage,
   layoutImages,
   loadedNames,
   registryDigestAnnotation,
@@ -24,7 +25,7 @@ import {
 import type { Content, ContentRequest } from './registry-api.ts';
 
 /** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
-export type ImageOrigin = 'loaded' | 'saved' | 'component' | 'built-in';
+export type ImageOrigin = 'loaded' | 'pulled' | 'saved' | 'component' | 'built-in';
 
 export interface CatalogContent extends Content {
   /** For the tag of a loaded image: what its registry had at the time, if that is known. */
@@ -119,7 +120,7 @@ export class ImageCatalog {
       if (found === undefined || (kind === 'manifests' && found.mediaType === undefined)) continue;
       return {
         ...found,
-        origin,
+        origin: isPulledImage(image) ? 'pulled' : origin,
         registryDigest: isTagged ? image.annotations?.[registryDigestAnnotation] : undefined,
         ...(found.digest === image.digest && image.mediaType && { mediaType: image.mediaType }),
       };

@@ -32,6 +32,8 @@ export interface NodeImagesOptions {
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
   /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
   readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
+  /** Whether the cluster's settings keep it from a registry. Only then is the tag of a pulled image served. */
+  readonly isOffline?: ((registry: string) => boolean) | undefined;
   /** Returns what an external registry has under a full image name now. */
   readonly registryDigest?: ((name: string) => Promise<string | undefined>) | undefined;
   /**
@@ -119,14 +121,16 @@ export class NodeImages {
   }
 
   async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
-    const { pushed, isReachable } = this.#options;
+    const { pushed, isReachable, isOffline } = this.#options;
     let found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
     if (isNode && found?.registryDigest && (await this.#wasPushed(wanted, found.registryDigest))) found = undefined;
     if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
       return (await pushed?.images.find(wanted)) ?? found;
     // A digest names the same content everywhere.
-    const isStandIn = found?.origin === 'built-in' && wanted.reference !== found.digest;
-    return isStandIn && (await isReachable?.(wanted.registry ?? 'docker.io')) === true ? undefined : found;
+    if (found === undefined || wanted.reference === found.digest) return found;
+    const { registry = 'docker.io' } = wanted;
+    if (found.origin === 'pulled') return isOffline?.(registry) === true ? found : undefined;
+    return found.origin === 'built-in' && (await isReachable?.(registry)) === true ? undefined : found;
   }
 
   /** Serves a request, or throws RegistryError. `elsewhere` is tried first, and returns whether it has responded. */

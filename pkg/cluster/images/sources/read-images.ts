@@ -17,7 +17,7 @@ import {
   type OpenedSource,
   type OpenOptions,
 } from './image-source.ts';
-import { fullImageName, nameAnnotation } from '../oci/layout-index.ts';
+import { fullImageName, isPulledImage, nameAnnotation } from '../oci/layout-index.ts';
 import { configType, layerType } from '../oci/oci-layout.ts';
 import {
   childrenOf,
@@ -43,6 +43,8 @@ export interface StagedImage {
   readonly manifest: Descriptor;
   /** The indexes above that manifest, the outermost first. Registries know the image by the outermost digest. */
   readonly indexes: readonly Descriptor[];
+  /** Whether the build engine has pulled it from the registry in its name. */
+  readonly isPulled?: boolean;
 }
 
 export interface ReadOptions extends OpenOptions {
@@ -203,7 +205,8 @@ class SourceReader {
       if (given === undefined && row.annotations?.['io.containerd.manifest.subject'] !== undefined) continue;
       if (given !== undefined && (await this.#hasBetterPlatform(row, rows))) continue;
       const names = given === undefined ? [] : [this.#fullName(given)];
-      images.push(...this.#named(await this.#ofDescriptor(row, names[0] ?? this.#source, []), names));
+      const image = await this.#ofDescriptor(row, names[0] ?? this.#source, []);
+      images.push(...this.#named(isPulledImage(row) ? { ...image, isPulled: true } : image, names));
     }
     return images;
   }

@@ -1,0 +1,180 @@
+import { randomUUID } from 'node:crypto';
+import path from 'node:path';
+import { ContainerdClient } from '../../images/containerd/client.ts';
+import { linkBlobs } from '../../images/containerd/link-blobs.ts';
+import { targetOfImage, type BlobStores, type StoredImage } from '../../images/oci/blob-stores.ts';
+import { namedRow } from '../../images/oci/image-archives.ts';
+import { fullImageName, imageName, isPulledImage, topDigest, type LayoutImage } from '../../images/oci/layout-index.ts';
+import { downloadBlob } from '../../images/outbound/registry-blob.ts';
+import type { RegistryAccess } from '../../images/outbound/registry-requests.ts';
+import {
+  allImages,
+  clusterBlobStores,
+  contentStore,
+  imagePlaces,
+  userImages,
+} from '../../images/store/cluster-images.ts';
+import { BuildCache, type ImageDigests } from '../build-cache.ts';
+import type { LoadLayout } from '../build-request.ts';
+import { engineBlobs, engineContainerdRoot, loadEngineImages, type EngineImage } from './engine-blobs.ts';
+import type { ImageTransfer, ResolvedImage } from './engine-names.ts';
+
+export interface TransferSetup {
+  readonly stateDirectory: string;
+  /** That of the engine's containerd. */
+  readonly socket: string;
+  readonly registries: RegistryAccess;
+  readonly load: LoadLayout;
+}
+
+const leaseMs = 6 * 3_600_000;
+
+/** Docker keeps an image that has no tag under this name. */
+export const danglingName = (digest: string): string => `moby-dangling@${digest}`;
+
+/** Moves images between the engine's containerd and the cluster's files. Blobs go to the engine as hard links. */
+export class ContainerdImageTransfer implements ImageTransfer {
+  readonly #setup: TransferSetup;
+  readonly #cache: BuildCache;
+  readonly #client: ContainerdClient;
+  constructor(setup: TransferSetup) {
+    this.#setup = setup;
+    this.#cache = new BuildCache(setup.stateDirectory);
+    this.#client = new ContainerdClient(setup.socket);
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  async inEngine(): Promise<ImageDigests> {
+    const named = (await this.#client.images()).filter(({ name }) => fullImageName(name) === name);
+    return Object.fromEntries(named.map(({ name, target }) => [name, target.digest]));
+  }
+
+  inCluster(): ImageDigests {
+    const rows = userImages(imagePlaces(this.#setup.stateDirectory));
+    return Object.fromEntries(rows.map((row) => [imageName(row), topDigest(row)]));
+  }
+
+  #userImage(name: string): LayoutImage | undefined {
+    return userImages(imagePlaces(this.#setup.stateDirectory)).find((row) => imageName(row) === name);
+  }
+
+  /** Whether the cluster has an image that takes precedence over the registry's image of this name. */
+  hidesRegistry(name: string): boolean {
+    const row = this.#userImage(name);
+    return row !== undefined && !isPulledImage(row);
+  }
+
+  isBuiltIn({ name, digest }: ResolvedImage): boolean {
+    const rows = allImages(imagePlaces(this.#setup.stateDirectory));
+    return this.#userImage(name) === undefined && rows.some((row) => imageName(row) === name && row.digest === digest);
+  }
+
+  async #withLease<T>(work: (client: ContainerdClient) => Promise<T>): Promise<T> {
+    const client = new ContainerdClient(this.#setup.socket, randomUUID());
+    try {
+      await client.createLease(leaseMs);
+      return await work(client);
+    } finally {
+      await client.releaseLease().finally(() => client.close());
+    }
+  }
+
+  #linkBlobs(client: ContainerdClient, image: StoredImage, stores: BlobStores): Promise<void> {
+    return linkBlobs({ client, directory: engineContainerdRoot(this.#cache) }, image, stores, {
+      keepsSnapshots: false,
+    });
+  }
+
+  /** containerd does not pull a layer that it has unpacked already, even if that came with another compression. */
+  #addMissingLayers(client: ContainerdClient, { name, digest, origin, login }: ResolvedImage): Promise<StoredImage> {
+    const { stateDirectory, registries } = this.#setup;
+    return this.#cache.withDirectory(async (downloads) => {
+      const ofEngine = path.join(engineContainerdRoot(this.#cache), contentStore);
+      const stores = clusterBlobStores(imagePlaces(stateDirectory), ofEngine, downloads);
+      const storedImage = (): StoredImage | undefined => stores.image(namedRow(name, { digest }));
+      for (const blob of origin === 'pulled' ? stores.blobsBelow({ digest }) : []) {
+        if (stores.find(blob) === undefined && storedImage() === undefined) {
+          await downloadBlob(name, blob.digest, downloads, { ...registries, login });
+        }
+      }
+      const image = storedImage();
+      if (image === undefined) {
+        throw new Error(`${name} is not a complete image for Linux; pull, load or build it again`);
+      }
+      await this.#linkBlobs(client, image, stores);
+      return image;
+    });
+  }
+
+  /** An image keeps its origin while its name does not move, unless the registry turns out to have it too. */
+  #isPulled({ name, digest, origin, isFromRegistry }: ResolvedImage): boolean {
+    const row = this.#userImage(name);
+    const isUnchanged = row !== undefined && topDigest(row) === digest;
+    return isUnchanged && isFromRegistry !== true ? isPulledImage(row) : origin === 'pulled';
+  }
+
+  copyToCluster(images: readonly ResolvedImage[]): Promise<ImageDigests> {
+    return this.#withLease(async (client) => {
+      const complete: EngineImage[] = [];
+      for (const image of images) {
+        const { name, digest } = image;
+        // A concurrent request may move the name.
+        await client.keep('content', digest);
+        const stored = engineBlobs(this.#cache).image(namedRow(name, { digest }));
+        complete.push({
+          ...(stored ?? (await this.#addMissingLayers(client, image))),
+          isPulled: this.#isPulled(image),
+        });
+      }
+      const loaded = await loadEngineImages(this.#setup.stateDirectory, complete, this.#setup.load);
+      return Object.fromEntries(loaded.map(({ name, digest }) => [name, digest]));
+    });
+  }
+
+  async copyToEngine(name: string): Promise<string | undefined> {
+    const stores = clusterBlobStores(imagePlaces(this.#setup.stateDirectory));
+    const row = this.#userImage(name);
+    const image = row && stores.image(row);
+    if (row === undefined || image === undefined) {
+      return undefined;
+    }
+    const target = targetOfImage(image);
+    try {
+      await this.#withLease(async (client) => {
+        await this.#linkBlobs(client, image, stores);
+        await client.setImage(name, target);
+        await client.removeImages([danglingName(target.digest)]);
+      });
+      return target.digest;
+    } catch (err) {
+      // Another command may have replaced the image meanwhile.
+      if (stores.isComplete(row)) {
+        throw err;
+      }
+      return undefined;
+    }
+  }
+
+  async nameInEngine(name: string, digest: string): Promise<boolean> {
+    const image = (await this.#client.images()).find(({ target }) => target.digest === digest);
+    if (image !== undefined) {
+      await this.#client.setImage(name, image.target);
+      await this.#client.removeImages([danglingName(digest)]);
+    }
+    return image !== undefined;
+  }
+
+  async untagInEngine(names: readonly string[]): Promise<void> {
+    for (const { target } of (await this.#client.images()).filter(({ name }) => names.includes(name))) {
+      await this.#client.setImage(danglingName(target.digest), target);
+    }
+    await this.#client.removeImages(names);
+  }
+
+  removeFromEngine(names: readonly string[]): Promise<void> {
+    return this.#client.removeImages(names);
+  }
+}
