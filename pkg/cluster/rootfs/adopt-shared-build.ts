@@ -59,7 +59,7 @@ export async function adoptSharedBuild(cache: string, bundle: string): Promise<v
   const copy = path.join(cache, '.build-shared');
   await remove(copy);
   try {
-    await takeSharedCache(copy);
+    await takeSharedCache(copy, bundle);
     const layout = new OciLayout(cacheFiles.layout.pathIn(copy));
     const isIntact = (await hasUsableRootfs(copy)) && (await layout.removeDamagedRefs());
     if (!isIntact) return;

@@ -93,7 +93,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   const layout = layoutOf(stateDirectory);
   await claimDirectories(stateDirectory, 'cache');
   await mkdir(stateDirectory, { recursive: true });
-  await takeSharedCache(cache);
+  await takeSharedCache(cache, bundle);
   // Checked before anything is downloaded.
   if (!existsSync(currentRootfs(cache))) await requireBuildHost(stateDirectory);
   await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });

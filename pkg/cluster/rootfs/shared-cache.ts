@@ -1,5 +1,9 @@
+/**
+ * Shares built nodes between a user's clusters. `images` has the latest build, and is all that release 2.4.0 and older
+ * know. `releases` has hard links to the builds of the most recently used releases.
+ */
 import { accessSync, chmodSync, constants, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
-import { copyFile, mkdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
+import { copyFile, mkdir, readlink, rename, rm, stat, symlink, utimes } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { attempt, errorCode } from '../../base/errors.ts';
@@ -15,6 +19,10 @@ import { withClusterLock, type LockOptions } from '../state/cluster-lock.ts';
 import { contentsFile } from '../state/tree-contents.ts';
 
 const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
+const sharedReleases = (): string => userCacheFiles.releases.pathIn(cacheDirectory(process.env));
+const releaseDirectory = (release: string): string => path.join(sharedReleases(), release.replace(/\W/g, '_'));
+
+const releasesMax = 4;
 
 /**
  * Copies a tree as hard links, or as files where it crosses file systems. Both sides replace files and never write.
@@ -91,24 +99,38 @@ export function sharedDownloads(env: Environment): DownloadStore {
   return new DownloadStore(userCacheFiles.downloads.pathIn(cache), () => !existsSync(cache) || isPrivate(cache));
 }
 
+/** Returns the release for which a cache was last built. */
+async function builtRelease(cache: string): Promise<string | undefined> {
+  const commands = listDirectory(cache).find((name) => /^commands-\w+$/.test(name));
+  if (commands === undefined) return undefined;
+  // Another process may be replacing the user's cache.
+  return bundleRelease(path.join(cache, commands, 'coxswain.cjs')).catch(() => undefined);
+}
+
 /** Whether a cache was last built for the release of this bundle. */
 export async function hasBuildFor(cache: string, bundle: string): Promise<boolean> {
-  const commands = listDirectory(cache).find((name) => /^commands-\w+$/.test(name));
-  if (commands === undefined) return false;
-  // Another process may be replacing the user's cache.
-  const builtRelease = await bundleRelease(path.join(cache, commands, 'coxswain.cjs')).catch(() => undefined);
-  return builtRelease !== undefined && builtRelease === (await bundleRelease(bundle));
+  const release = await builtRelease(cache);
+  return release !== undefined && release === (await bundleRelease(bundle));
 }
 
-export function hasSharedBuild(bundle: string): Promise<boolean> {
-  return hasBuildFor(sharedImages(), bundle);
+/** Returns the shared build of a release, or else the latest one, much of which another release can reuse. */
+async function closestBuild(release: string | undefined): Promise<string> {
+  const latest = sharedImages();
+  if (release === undefined || (await builtRelease(latest)) === release) return latest;
+  const directory = releaseDirectory(release);
+  return (await builtRelease(directory)) === release ? directory : latest;
 }
 
-/** Seeds a new cluster's cache with this user's last build. Each builder then checks its own entries. */
-export async function takeSharedCache(cache: string): Promise<void> {
-  const shared = sharedImages();
-  if (existsSync(cache) || !isPrivate(path.dirname(shared))) return;
-  await withCacheLock(() => replaceWithLinks(shared, cache), { isShared: true });
+export async function hasSharedBuild(bundle: string): Promise<boolean> {
+  return hasBuildFor(await closestBuild(await bundleRelease(bundle)), bundle);
+}
+
+/** Seeds a new cluster's cache with this user's build for a bundle. Each builder then checks its own entries. */
+export async function takeSharedCache(cache: string, bundle: string): Promise<void> {
+  if (existsSync(cache) || !isPrivate(cacheDirectory(process.env))) return;
+  const release = await bundleRelease(bundle);
+  await withCacheLock(async () => replaceWithLinks(await closestBuild(release), cache), { isShared: true });
+  if (release !== undefined) await markUsed(releaseDirectory(release));
   if (!existsSync(cache)) return;
   // Marks the directory as the cluster's, whatever the shared cache has lost.
   await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
@@ -123,11 +145,41 @@ async function buildVersion(cache: string): Promise<string> {
   return [...trees, fingerprint([index, ...trees.map((name) => contentsFile.pathIn(path.join(cache, name)))])].join();
 }
 
+/** The cache may be read-only. */
+function markUsed(directory: string): Promise<void> {
+  const now = new Date();
+  return utimes(directory, now, now).catch(() => undefined);
+}
+
+/** Removes all but the most recently used entries of a directory. The caller holds the lock. */
+async function dropLeastUsed(directory: string): Promise<void> {
+  const entries = listDirectory(directory).map((name) => path.join(directory, name));
+  const usedMs = (entry: string): number => statSync(entry, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  for (const entry of entries.sort((a, b) => usedMs(b) - usedMs(a)).slice(releasesMax)) {
+    await removePath(entry).catch(() => undefined);
+  }
+}
+
+/** The caller holds the lock. */
+async function keepLatestRelease(): Promise<void> {
+  const release = await builtRelease(sharedImages());
+  if (release === undefined) return;
+  await replaceWithLinks(sharedImages(), releaseDirectory(release));
+  await markUsed(releaseDirectory(release));
+  await dropLeastUsed(sharedReleases());
+}
+
 /** Stores a cluster's build outputs for this user's later clusters. */
 export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
   if (existsSync(path.dirname(shared)) && !isPrivate(path.dirname(shared))) return;
-  if ((await buildVersion(cache)) === (await buildVersion(shared))) return;
-  await withCacheLock(() => replaceWithLinks(cache, shared), { isShared: false });
+  const release = await builtRelease(cache);
+  const isUnchanged = (await buildVersion(cache)) === (await buildVersion(await closestBuild(release)));
+  // A build that came from `releases` leaves `images` to an older release, which would otherwise build again.
+  if (!isUnchanged || !existsSync(shared)) {
+    await withCacheLock(() => replaceWithLinks(cache, shared).then(keepLatestRelease), { isShared: false });
+  } else if (release !== undefined && !existsSync(releaseDirectory(release))) {
+    await withCacheLock(keepLatestRelease, { isShared: false });
+  }
 }

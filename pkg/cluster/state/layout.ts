@@ -224,6 +224,7 @@ export const nodeDirectory = (root: string, name: string): string => path.join(s
 /** The entries of the user's cache. deploy/build/share.sh writes the lock and the clients. */
 export const userCacheFiles = {
   images: new StoredPath('images'),
+  releases: new StoredPath('releases'),
   downloads: new StoredPath('downloads'),
   layers: new StoredPath('layers'),
 };
