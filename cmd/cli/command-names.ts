@@ -4,7 +4,7 @@ export const commandNames = [
   'checkpoint',
   'rollback',
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],
-  ...['image build', 'image list', 'image tag', 'image remove', 'docker-env'],
+  ...['image build', 'image list', 'image tag', 'image remove', 'image prune', 'docker-env'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],
 ] as const;
 export type CommandName = (typeof commandNames)[number];

@@ -256,6 +256,13 @@ export const commands = {
     usage: 'IMAGE...',
     flags: [...selection, { name: 'force', short: 'f', description: 'Remove an image even if a pod names it.' }],
   },
+  'image prune': {
+    group: images,
+    summary: 'Remove unused images from all nodes',
+    details: 'It keeps the built-in images, and those that a pod, a workload revision or a checkpoint needs.',
+    argumentsMax: 0,
+    flags: selection,
+  },
   'docker-env': {
     group: images,
     summary: "Point Docker's clients at the cluster's build engine",

@@ -1,6 +1,7 @@
 /** Commands that manage the images of a running cluster. */
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { paddedColumns } from '../../pkg/base/padded-columns.ts';
+import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
 import type { ListedImage } from '../../pkg/cluster/images/list-images.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import { formatBytes } from '../../pkg/cluster/images/oci/oci.ts';
@@ -61,4 +62,13 @@ export async function removeImages(line: CommandLine, session: Session): Promise
     session.write(`removed: ${name}\n`);
     if (isStillNeeded) session.write('  its files stay until no pod needs them\n');
   }
+}
+
+export async function pruneImages(line: CommandLine, session: Session): Promise<void> {
+  const { cluster, host } = selectCluster(line, session);
+  const cacheBytesMax = buildCacheLimit(host.env);
+  const { names, bytes } = await session.interruptibly(() => cluster.pruneImages(cacheBytesMax));
+  for (const name of names) session.write(`removed: ${name}\n`);
+  const summary = `Freed ${formatBytes(bytes)} of layers, and their unpacked copies.`;
+  session.write(`${names.length === 0 ? 'The cluster has no unused images.' : summary}\n`);
 }

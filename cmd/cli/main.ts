@@ -9,7 +9,7 @@ import { createTemporary } from './create-temporary.ts';
 import { dockerEnv } from './docker-env.ts';
 import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
 import { buildImage } from './image-build.ts';
-import { listImages, load, removeImages, tagImage } from './image-commands.ts';
+import { listImages, load, pruneImages, removeImages, tagImage } from './image-commands.ts';
 import { dashboard, kubeconfig, list, logs, setLink, shell, status } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
 import { checkpoint, rollback } from './checkpoints.ts';
@@ -43,6 +43,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
   'image list': listImages,
   'image tag': tagImage,
   'image remove': removeImages,
+  'image prune': pruneImages,
   'docker-env': dockerEnv,
   completion: ({ args: [name = ''] }, session) =>
     session.write(completionScripts[withSource('SHELL', () => choiceOf(name, shells))]),

@@ -1,6 +1,7 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { openBackend } from '../../pkg/cluster/backends/drivers.ts';
+import { clusterPruneAdvice } from '../../pkg/cluster/backends/prune-images.ts';
 import { runEngineService } from '../../pkg/cluster/builder/engine/engine-service.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import { ownInstallation } from '../../pkg/cluster/host/package-directory.ts';
@@ -19,6 +20,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         stateDirectory,
         logger,
         nodes: async () => (await cluster.status()).nodes,
+        pruneAdvice: () => clusterPruneAdvice(stateDirectory),
         load: (layout) => cluster.load([layout]),
       },
       signal,

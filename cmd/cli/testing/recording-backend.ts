@@ -51,7 +51,7 @@ function recordingNode({ name, hostname, ip }: NodeSpec, note: Note): PoweredNod
 
 type ImageMethods = Pick<
   ClusterBackend,
-  'load' | 'build' | 'openBuildEngine' | 'listImages' | 'tagImage' | 'removeImages'
+  'load' | 'build' | 'openBuildEngine' | 'listImages' | 'tagImage' | 'removeImages' | 'pruneImages'
 >;
 
 function imageMethods({ host, spec, stateDirectory }: BackendContext, note: Note): ImageMethods {
@@ -74,6 +74,7 @@ function imageMethods({ host, spec, stateDirectory }: BackendContext, note: Note
       { ...listed, name: `app@${digest}`, nodes: [] },
     ],
     tagImage: (reference, name) => note('tagImage', reference, name).then(() => loaded(name)),
+    pruneImages: () => note('pruneImages').then(() => ({ names: ['app:1'], bytes: 3_000_000 })),
     async removeImages(references, force) {
       await note('removeImages', references, { force });
       return references.map((name) => ({ name, isStillNeeded: name.includes('used') }));

@@ -9,6 +9,7 @@ import type { Environment } from '../host/host-user.ts';
 import type { RemovedImage } from '../images/image-manager.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
+import type { PrunedImages } from '../images/retention/unused-images.ts';
 import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
 import type { ShutdownHost, ShutdownResult } from '../shutdown/shut-down.ts';
 import type { Installation } from '../host/package-directory.ts';
@@ -148,6 +149,8 @@ export interface ClusterBackend {
     force: boolean,
     progress: (detail: string) => void,
   ): Promise<readonly RemovedImage[]>;
+  /** Removes the images that no pod, workload revision or checkpoint needs. */
+  pruneImages(cacheBytesMax: number, progress: (detail: string) => void): Promise<PrunedImages>;
 }
 
 /** Whether pods can write to the host. That data outlives the nodes' disks, so they must be stopped gracefully. */

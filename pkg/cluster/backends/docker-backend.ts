@@ -49,6 +49,7 @@ import { type DriverFeature, requireFeatures } from '../contracts/driver-feature
 import type { RemovedImage } from '../images/image-manager.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
+import type { PrunedImages } from '../images/retention/unused-images.ts';
 import { withoutGoneCas, recreateMountSources } from '../host/host-paths.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
@@ -308,6 +309,10 @@ export class DockerBackend implements ClusterBackend {
     progress: (detail: string) => void,
   ): Promise<readonly RemovedImage[]> {
     return (await this.#images(progress)).remove(references, force);
+  }
+
+  async pruneImages(cacheBytesMax: number, progress: (detail: string) => void): Promise<PrunedImages> {
+    return (await this.#images(progress)).prune(cacheBytesMax);
   }
 }
 

@@ -44,6 +44,7 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
     load: (sources, progress) => driver.load(sources, progress),
     listImages: () => Promise.reject(legacyClusterError('image')),
     tagImage: () => Promise.reject(legacyClusterError('image')),
+    pruneImages: () => Promise.reject(legacyClusterError('image')),
     removeImages: () => Promise.reject(legacyClusterError('image')),
   };
 }

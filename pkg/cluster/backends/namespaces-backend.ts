@@ -4,6 +4,7 @@ import { BuildCache } from '../builder/build-cache.ts';
 import { buildInCluster } from '../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
 import { openDockerEndpoint, type DockerEndpoint } from '../builder/docker-endpoint.ts';
+import { removeFromEngine } from '../builder/prune-cache.ts';
 import type { Progress } from '../contracts/progress.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
@@ -18,6 +19,7 @@ import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
 import type { ImageSource } from '../images/sources/image-source.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
+import type { PrunedImages } from '../images/retention/unused-images.ts';
 import { markLinkedEngine } from '../migration/linked-build-engine.ts';
 import { clusterSettingsOf, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
@@ -39,6 +41,7 @@ import { finishClusterSetup } from '../checkpoint/finish-setup.ts';
 import { runCheckpointAction } from './namespaces-checkpoints.ts';
 import { namespacesImages } from './namespaces-images.ts';
 import { NamespacesStart } from './namespaces-start.ts';
+import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
 import { quickMode } from './quick-mode.ts';
 import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
@@ -203,11 +206,15 @@ export class NamespacesBackend implements ClusterBackend {
     this.#requireAllNodes();
     const { stateDirectory, host } = this.#context;
     await separateBuildEngine({ ...host, stateDirectory });
-    return buildInCluster(request, { ...host, stateDirectory, load }).catch(async (err: unknown) => {
+    const advising = clusterPruneAdvice(stateDirectory);
+    const built = await buildInCluster(request, { ...host, stateDirectory, load }).catch(async (err: unknown) => {
       // This looks at every file, and the load of a successful build does that anyway.
       await this.#requireRootfs();
       throw err;
     });
+    const advice = await advising;
+    if (advice !== undefined) host.progress.note(advice);
+    return built;
   }
 
   async openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
@@ -230,5 +237,14 @@ export class NamespacesBackend implements ClusterBackend {
     progress: (detail: string) => void,
   ): Promise<readonly RemovedImage[]> {
     return (await this.#imagesForChange()).remove(references, force, progress);
+  }
+
+  async pruneImages(cacheBytesMax: number, progress: (detail: string) => void): Promise<PrunedImages> {
+    const { stateDirectory, host } = this.#context;
+    const images = await this.#imagesForChange();
+    const pruned = await images.prune(() => listUsersForPrune(stateDirectory), progress);
+    progress('updating the build engine');
+    await removeFromEngine({ ...host, stateDirectory }, pruned.names, cacheBytesMax);
+    return pruned;
   }
 }

@@ -24,6 +24,7 @@ export function vagrantBackend(context: BackendContext): ClusterBackend {
     load: async () => reject('load'),
     listImages: async () => reject('image'),
     tagImage: async () => reject('image'),
+    pruneImages: async () => reject('image'),
     removeImages: async () => reject('image'),
   };
 }

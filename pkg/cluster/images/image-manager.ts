@@ -39,6 +39,7 @@ import { hostPlatform } from './oci/oci.ts';
 import { removeUnusedLayers, type RunAsNodeRoot } from './shared-layers/layer-store.ts';
 import type { StagedImage } from './sources/read-images.ts';
 import { readReplacedBuilds } from './retention/replaced-builds.ts';
+import { freedBytes, unusedImages, type PrunedImages } from './retention/unused-images.ts';
 import { knownBlobs, type KnownBlobs } from './sources/staging.ts';
 
 /** A cluster's files and running nodes. */
@@ -250,6 +251,21 @@ export class ImageManager {
           name,
           isStillNeeded: images.some((image) => image.name === name && neededIds.has(image.id)),
         }));
+      });
+    });
+  }
+
+  /** Removes the images that none of the users needs from all nodes. */
+  prune(listUsers: () => Promise<readonly ImageUser[]>, progress: Progress): Promise<PrunedImages> {
+    return this.#withWork(progress, async (work) => {
+      await mkdir(work.directory, { recursive: true });
+      return this.#locked(work, async () => {
+        const listed = listImages(work.places, await work.nodes.images());
+        const unused = unusedImages(listed, await listUsers());
+        const bytes = freedBytes(listed, unused, clusterBlobStores(work.places));
+        const names = [...new Set(unused.map(({ name }) => name))];
+        if (names.length > 0) await changeImages({ ...work, listUsers }, work.directory, names, []);
+        return { names, bytes };
       });
     });
   }

@@ -90,6 +90,8 @@ function imageMethods(cluster: LocalCluster, progress: (detail: string) => void)
       (await open()).tagImage(reference, newName, progress),
     removeImages: async ({ references, force }: { readonly references: string[]; readonly force: boolean }) =>
       (await open()).removeImages(references, force, progress),
+    pruneImages: async ({ cacheBytesMax }: { readonly cacheBytesMax: number }) =>
+      (await open()).pruneImages(cacheBytesMax, progress),
   };
 }
 

@@ -50,6 +50,7 @@ import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { RemovedImage } from '../images/image-manager.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
+import type { PrunedImages } from '../images/retention/unused-images.ts';
 import { runPlan } from './steps.ts';
 
 export type StartOptions = Partial<
@@ -334,6 +335,13 @@ export class LocalCluster {
     const { progress } = this.#host;
     return this.#withImages('image', (backend) =>
       progress.loggedPhase('images removed', (detail) => backend.removeImages(references, force, detail)),
+    );
+  }
+
+  pruneImages(cacheBytesMax: number): Promise<PrunedImages> {
+    const { progress } = this.#host;
+    return this.#withImages('image', (backend) =>
+      progress.loggedPhase('unused images', (detail) => backend.pruneImages(cacheBytesMax, detail)),
     );
   }
 

@@ -43,6 +43,7 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
     load: async () => [],
     listImages: async () => [],
     tagImage: async (_, name) => ({ name, digest: '', replacedOn: [] }),
+    pruneImages: async () => ({ names: [], bytes: 0 }),
     removeImages: async () => [],
   };
 }

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import path from 'node:path';
 import { must } from '../../../base/assert.ts';
+import { SystemClock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import { notRunningError } from '../../contracts/cluster-error.ts';
@@ -28,10 +29,13 @@ import { EngineNames } from './engine-names.ts';
 import { ContainerdImageTransfer } from './image-transfer.ts';
 import type { Stoppable } from './on-demand.ts';
 import { RegistryGateway } from './registry-gateway.ts';
+import { UntaggedResults } from './untagged-results.ts';
 
 export interface EngineCluster extends BuildTarget {
   readonly nodes: () => Promise<readonly ClusterNode[]>;
   readonly load: LoadLayout;
+  /** Returns a sentence if `coxswain image prune` would free much space. Never rejects. */
+  readonly pruneAdvice: () => Promise<string | undefined>;
   readonly logger: Logger;
 }
 
@@ -42,10 +46,17 @@ export interface EngineSetup extends EngineCluster, Pick<RunningSandbox, 'config
 }
 
 /** A running dockerd that is connected to its cluster. */
-export interface BuildEngine extends Stoppable {
+export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice'> {
   readonly socket: string;
+  readonly containerdSocket: string;
+  readonly untagged: UntaggedResults;
   readonly names: EngineNames;
   readonly gateway: Pick<RegistryGateway, 'admitRegistry' | 'preferRegistry'>;
+}
+
+export interface EngineEvents {
+  /** The cache can drop more than when it was last trimmed. */
+  readonly onGarbage: (engine: BuildEngine) => void;
 }
 
 const resolveMsMax = 30_000;
@@ -81,7 +92,7 @@ function createFrontend({ stateDirectory, sockets, logger }: EngineSetup, pids: 
   });
 }
 
-export async function startBuildEngine(setup: EngineSetup): Promise<BuildEngine> {
+export async function startBuildEngine(setup: EngineSetup, events: EngineEvents): Promise<BuildEngine> {
   const { stateDirectory, config, sockets, load, logger } = setup;
   const root = sandboxOf(stateDirectory);
   const cache = new BuildCache(stateDirectory);
@@ -123,12 +134,16 @@ export async function startBuildEngine(setup: EngineSetup): Promise<BuildEngine>
     await stop();
     throw err;
   }
-  return {
+  const engine: BuildEngine = {
     socket: path.join(sockets, builderSockets.dockerd),
+    containerdSocket: socket,
     names,
+    untagged: new UntaggedResults(new SystemClock(), () => events.onGarbage(engine)),
+    pruneAdvice: setup.pruneAdvice,
     gateway,
     // A node that has restarted has another network namespace.
     isUsable: () => daemons.isRunning() && nodePids(root, node.name)?.[1] === pids[1],
     stop,
   };
+  return engine;
 }

@@ -3,13 +3,14 @@
  * although they have their own copy of the files.
  */
 
-/** The result of a step, a cache mount, or the copy of a context. */
+/** The result of a step, a cache mount, the copy of a context, or a part of an image. */
 export interface CacheEntry {
   readonly id: string;
   /** The entries that it cannot exist without. */
   readonly parents: readonly string[];
   readonly bytes: number;
-  readonly usedMs: number;
+  /** An entry without it stays only as the parent of another. */
+  readonly usedMs?: number;
 }
 
 /** Each build lists all entries, so old ones slow it down, however small they are. */
@@ -19,7 +20,8 @@ const entriesMax = 2000;
 export function entriesToDrop(entries: readonly CacheEntry[], bytesMax: number): readonly string[] {
   const dropped = new Map(entries.map((entry) => [entry.id, entry]));
   let freeBytes = bytesMax;
-  for (const { id } of entries.toSorted((a, b) => b.usedMs - a.usedMs).slice(0, entriesMax)) {
+  const usedEntries = entries.filter((entry): entry is Required<CacheEntry> => entry.usedMs !== undefined);
+  for (const { id } of usedEntries.sort((a, b) => b.usedMs - a.usedMs).slice(0, entriesMax)) {
     const needed = new Set([id]);
     let bytes = 0;
     for (const neededId of needed) {

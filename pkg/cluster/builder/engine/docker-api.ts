@@ -10,7 +10,7 @@ import { editTransferredFiles } from './file-transfer.ts';
 import { relayGrpc, type CallHooks } from './grpc-relay.ts';
 import { withoutLongHeaders } from './long-headers.ts';
 import { namingAction, serveNamingRequest } from './naming-request.ts';
-import { solveHooks } from './solve-call.ts';
+import { solveHooks, statusHooks } from './solve-call.ts';
 
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
@@ -21,6 +21,7 @@ export interface DockerApiOptions {
 
 const removalRoute = /^(DELETE \/images\/.+|POST \/images\/prune)$/;
 const solveMethod = '/moby.buildkit.v1.Control/Solve';
+const statusMethod = '/moby.buildkit.v1.Control/Status';
 const noContainersMessage =
   'the engine of "coxswain docker-env" only builds images; use "kubectl run", or see "coxswain docker-env --unset"';
 
@@ -116,11 +117,12 @@ export async function serveDockerUpgrade(
     return;
   }
   await options.useEngine(async (engine) => {
-    let hasBuilt = false;
     const hooksFor = (headers: IncomingHttpHeaders): CallHooks => {
       if (headers[':path'] === solveMethod) {
-        hasBuilt = true;
-        return solveHooks(engine);
+        return solveHooks(engine, () => options.afterChange(engine));
+      }
+      if (headers[':path'] === statusMethod) {
+        return statusHooks(engine);
       }
       const isDockerfile = headers['dir-name'] === 'dockerfile';
       return isDockerfile ? { responseFilter: editTransferredFiles(options.editDockerfile) } : {};
@@ -138,7 +140,8 @@ export async function serveDockerUpgrade(
     }
     client.write('HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: h2c\r\n\r\n');
     await (route === 'POST /grpc' ? relayGrpc(client, daemon, hooksFor) : relayGrpc(daemon, client, hooksFor));
-    if (hasBuilt) {
+    // BuildKit keeps the steps of a build in use for a moment after its call.
+    if (route === 'POST /grpc') {
       options.afterChange(engine);
     }
   });

@@ -1,6 +1,6 @@
 /** Reads the requests of Docker's clients, and sends requests to dockerd. */
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
-import { responseTo } from '../../../base/http/client-response.ts';
+import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
 
 export const requestUrl = ({ url = '/' }: IncomingMessage): URL => new URL(url, 'http://docker');
 
@@ -24,4 +24,14 @@ export function forwardToDockerd(
   const upstream = httpRequest({ socketPath, path, method, headers, agent: false });
   response.on('close', () => upstream.destroy());
   return responseTo(upstream, request);
+}
+
+export async function callDockerd(socketPath: string, method: string, path: string): Promise<unknown> {
+  const { status, text } = await readTextResponse(
+    await responseTo(httpRequest({ socketPath, path, method, agent: false })),
+  );
+  if (status >= 300) {
+    throw new Error(text.trim());
+  }
+  return text === '' ? undefined : JSON.parse(text);
 }

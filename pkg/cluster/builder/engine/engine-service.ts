@@ -38,11 +38,13 @@ class EngineService {
   constructor(setup: EngineSetup, onIdle: () => void) {
     this.#setup = setup;
     this.#cache = new BuildCache(setup.stateDirectory);
-    this.#engine = new OnDemand({ start: () => startBuildEngine(setup), clock: new SystemClock(), idleMs, onIdle });
+    const trim = (engine: BuildEngine): void => void this.#trim(engine, this.#cache.record.dockerEnv?.cacheBytesMax);
+    const start = (): Promise<BuildEngine> => startBuildEngine(setup, { onGarbage: trim });
+    this.#engine = new OnDemand({ start, clock: new SystemClock(), idleMs, onIdle });
     this.#api = {
       useEngine: (work) => this.#engine.use(work),
       editDockerfile: (text) => adaptDockerfile(text, { isOffline: setup.config.network.offline }),
-      afterChange: (engine) => void this.#trim(engine, this.#cache.record.dockerEnv?.cacheBytesMax),
+      afterChange: trim,
     };
   }
 
@@ -107,7 +109,8 @@ class EngineService {
       return undefined;
     }
     const trimming = this.#trimming
-      .then(() => trimCache(this.#cache, engine.socket, bytesMax))
+      .then(() => engine.names.followCluster())
+      .then(() => engine.names.unlessClaimed(() => trimCache(this.#cache, engine, bytesMax)))
       .then(() => undefined, errorMessage);
     this.#trimming = trimming;
     return trimming;

@@ -146,7 +146,7 @@ export class ContainerdImageTransfer implements ImageTransfer {
       await this.#withLease(async (client) => {
         await this.#linkBlobs(client, image, stores);
         await client.setImage(name, target);
-        await client.removeImages([danglingName(target.digest)]);
+        await client.removeImages([danglingName(target.digest)], { sync: false });
       });
       return target.digest;
     } catch (err) {
@@ -162,7 +162,7 @@ export class ContainerdImageTransfer implements ImageTransfer {
     const image = (await this.#client.images()).find(({ target }) => target.digest === digest);
     if (image !== undefined) {
       await this.#client.setImage(name, image.target);
-      await this.#client.removeImages([danglingName(digest)]);
+      await this.#client.removeImages([danglingName(digest)], { sync: false });
     }
     return image !== undefined;
   }
@@ -171,7 +171,7 @@ export class ContainerdImageTransfer implements ImageTransfer {
     for (const { target } of (await this.#client.images()).filter(({ name }) => names.includes(name))) {
       await this.#client.setImage(danglingName(target.digest), target);
     }
-    await this.#client.removeImages(names);
+    await this.#client.removeImages(names, { sync: false });
   }
 
   removeFromEngine(names: readonly string[]): Promise<void> {

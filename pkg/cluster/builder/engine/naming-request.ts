@@ -63,6 +63,7 @@ export async function serveNamingRequest(
 ): Promise<void> {
   const query = requestUrl(request).searchParams;
   const produced = new ProducedImages(action, query);
+  const advice = produced.hasStepOutput ? engine.pruneAdvice() : undefined;
   const login = clientLogin(request);
   const pulledName = action === 'pull' ? requestedName(query, 'fromImage') : undefined;
   const endPull = pulledName === undefined ? undefined : await engine.gateway.preferRegistry(pulledName, login);
@@ -75,9 +76,13 @@ export async function serveNamingRequest(
       engine,
       images.map((image) => ({ ...image, login, isFromRegistry: endPull !== undefined })),
     );
+    if (produced.untaggedDigest !== undefined) {
+      engine.untagged.hold(produced.untaggedDigest);
+    }
   } finally {
     releaseNames();
     endPull?.();
   }
-  response.end();
+  const text = response.statusCode === 200 ? await advice : undefined;
+  response.end(text && `${JSON.stringify({ status: text })}\r\n`);
 }

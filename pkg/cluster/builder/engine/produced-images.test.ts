@@ -15,7 +15,7 @@ test.each<[NamingAction, string, readonly object[], readonly object[]]>([
   ['load', '', [{ stream: 'Loaded image: app:1\n' }], [{ name, origin: 'local' }]],
   ['load', '', [{ stream: `Loaded image ID: ${digest}\n` }], []],
   ['tag', 'repo=app:0&tag=1', [], [{ name, origin: 'local' }]],
-  ['import', 'repo=app:1', [{ status: digest }], [{ name, origin: 'local' }]],
+  ['import', 'repo=app:1', [{ status: digest }], [{ name, digest, origin: 'local' }]],
 ])('%s with "%s" and the messages %j', (action, query, messages, images) => {
   const produced = new ProducedImages(action, new URLSearchParams(query));
   for (const character of messages.map((message) => `${JSON.stringify(message)}\r\n`).join('')) {

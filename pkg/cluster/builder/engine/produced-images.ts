@@ -61,6 +61,8 @@ export type NamingAction = 'build' | 'load' | 'pull' | 'import' | 'tag';
 export class ProducedImages {
   /** The names that the request itself states. */
   readonly requestedNames: readonly string[];
+  /** Whether this is a build that is not quiet. */
+  readonly hasStepOutput: boolean;
   readonly #action: NamingAction;
   readonly #reported: ProducedImage[] = [];
   #resultDigest: string | undefined;
@@ -69,8 +71,14 @@ export class ProducedImages {
   #partialLine = '';
   constructor(action: NamingAction, query: URLSearchParams) {
     this.#action = action;
+    this.hasStepOutput = action === 'build' && /^(|0|no|false|none)$/i.test(query.get('q') ?? '');
     const name = action === 'tag' || action === 'import' ? requestedName(query, 'repo') : undefined;
     this.requestedNames = action === 'build' ? exportedNames(requestedExporter(query)) : fullNames([name ?? '']);
+  }
+
+  /** The digest of a result that has no name. */
+  get untaggedDigest(): string | undefined {
+    return this.#hasFailed || this.requestedNames.length > 0 ? undefined : this.#resultDigest;
   }
 
   read(text: string): void {
@@ -85,10 +93,12 @@ export class ProducedImages {
     const { status, stream, aux } = parseJsonObject(line) ?? {};
     // The message of an error can exceed the limit, and is then not valid JSON.
     this.#hasFailed ||= /^\{"(error|errorDetail|message)":/.test(line);
-    const builtDigest = objectOrEmpty(aux)['ID'];
-    if (isDigest(builtDigest)) {
-      this.#resultDigest = builtDigest;
-    }
+    // A quiet build prints only the ID, and an import has it as its status.
+    const printedId = textOrEmpty(stream)
+      .replace(/^Loaded image ID: /, '')
+      .trim();
+    const ids = [objectOrEmpty(aux)['ID'], status, this.hasStepOutput ? undefined : printedId];
+    this.#resultDigest = ids.find(isDigest) ?? this.#resultDigest;
     const statusText = textOrEmpty(status);
     this.#pulledDigest = /^Digest: (\S+)$/.exec(statusText)?.[1] ?? this.#pulledDigest;
     const [, pulled = ''] = /^Status: (?:Downloaded newer image|Image is up to date) for (\S+)$/.exec(statusText) ?? [];

@@ -1,11 +1,18 @@
+import { randomUUID } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { request as httpRequest } from 'node:http';
-import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
+import { ContainerdClient } from '../../images/containerd/client.ts';
 import { cacheParts, type BuildCache, type ContextUse } from '../build-cache.ts';
+import type { BuildEngine } from './build-engine.ts';
 import { entriesToDrop, type CacheEntry } from './cache-limit.ts';
+import { callDockerd } from './dockerd-requests.ts';
+import { engineBlobs } from './engine-blobs.ts';
+import { listImageEntries } from './image-entries.ts';
 
 /** An upload has no lock, so only its age shows that its command was killed. */
 const uploadMsMax = 3_600_000;
+const trimMsMax = 600_000;
+/** Marks the leases that `docker image prune` releases. */
+const requestLeaseLabel = 'moby/prune.images';
 const contextsMax = 100;
 
 /** Keeps the most recently used contexts whose uploads fit into `bytesMax`, and returns their size. */
@@ -27,16 +34,6 @@ async function trimContexts(cache: BuildCache, bytesMax: number): Promise<number
     ...cache.entries(cacheParts.uploads).filter(isAbandoned),
   ]);
   return bytes;
-}
-
-async function callDockerd(socketPath: string, method: string, path: string): Promise<unknown> {
-  const { status, text } = await readTextResponse(
-    await responseTo(httpRequest({ socketPath, path, method, agent: false })),
-  );
-  if (status !== 200) {
-    throw new Error(text.trim());
-  }
-  return JSON.parse(text);
 }
 
 interface DiskUsage {
@@ -63,14 +60,55 @@ async function listEntries(dockerdSocket: string): Promise<readonly CacheEntry[]
   }));
 }
 
-/** Brings the cache within its limit. BuildKit keeps whatever a running build uses. */
-export async function trimCache(cache: BuildCache, dockerdSocket: string, bytesMax: number): Promise<void> {
+/** Removes the containers of the classic builder, and what interrupted requests still hold. */
+async function removeLeftovers(dockerdSocket: string, client: ContainerdClient): Promise<void> {
+  const containers = (await callDockerd(dockerdSocket, 'GET', '/containers/json?all=1')) as readonly {
+    readonly Id: string;
+  }[];
+  for (const { Id: id } of containers) {
+    // The builder may be removing it too. Otherwise the next call tries again.
+    await callDockerd(dockerdSocket, 'DELETE', `/containers/${id}?force=1&v=1`).catch(() => undefined);
+  }
+  for (const { id, labels = {} } of await client.leases()) {
+    if (labels[requestLeaseLabel] !== undefined) {
+      await client.releaseLease({ id });
+    }
+  }
+}
+
+async function dropSteps(dockerdSocket: string, steps: readonly CacheEntry[]): Promise<void> {
+  if (steps.length > 0) {
+    // The filter takes one regular expression.
+    const filters = JSON.stringify({ id: [steps.map(({ id }) => id).join('|')] });
+    await callDockerd(
+      dockerdSocket,
+      'POST',
+      `/build/prune?${new URLSearchParams({ all: 'true', filters }).toString()}`,
+    );
+  }
+}
+
+/** Brings the cache within its limit. Call it only while no request is producing an image. */
+export async function trimCache(cache: BuildCache, engine: BuildEngine, bytesMax: number): Promise<void> {
   // An upload is of little use without BuildKit's copy of it, which is as large.
   const uploadedBytes = await cache.locked(() => trimContexts(cache, bytesMax / 2));
-  const ids = entriesToDrop(await listEntries(dockerdSocket), bytesMax - uploadedBytes);
-  if (ids.length > 0) {
-    // The filter takes one regular expression.
-    const query = new URLSearchParams({ all: 'true', filters: JSON.stringify({ id: [ids.join('|')] }) });
-    await callDockerd(dockerdSocket, 'POST', `/build/prune?${query.toString()}`);
+  const client = new ContainerdClient(engine.containerdSocket, randomUUID());
+  try {
+    await removeLeftovers(engine.socket, client);
+    const steps = await listEntries(engine.socket);
+    const images = await listImageEntries(client, engineBlobs(cache), engine.untagged.digests);
+    const droppedIds = new Set(entriesToDrop([...steps, ...images], bytesMax - uploadedBytes));
+    const isDropped = ({ id }: CacheEntry): boolean => droppedIds.has(id);
+    if (images.some(isDropped)) {
+      await client.createLease(trimMsMax);
+      for (const { drop } of images.filter(isDropped)) {
+        await drop?.();
+      }
+      // This makes containerd collect its garbage.
+      await client.releaseLease({ sync: true });
+    }
+    await dropSteps(engine.socket, steps.filter(isDropped));
+  } finally {
+    client.close();
   }
 }

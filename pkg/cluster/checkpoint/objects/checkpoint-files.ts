@@ -83,13 +83,13 @@ export class CheckpointFiles implements CheckpointStorage {
     return (await readdir(this.#directory).catch(ignoreErrno('ENOENT'))) ?? [];
   }
 
-  async #listNames(): Promise<readonly string[]> {
+  async listNames(): Promise<readonly string[]> {
     const files = (await this.#listFiles()).filter((file) => file.endsWith(extension));
     return files.map((file) => path.basename(file, extension));
   }
 
   async #require(name: string): Promise<void> {
-    const names = await this.#listNames();
+    const names = await this.listNames();
     if (!names.includes(name)) throw unknownCheckpointError(name, names);
   }
 
@@ -125,7 +125,7 @@ export class CheckpointFiles implements CheckpointStorage {
 
   async listVolumesIds(): Promise<readonly string[]> {
     const volumesIds: string[] = [];
-    for (const name of await this.#listNames()) {
+    for (const name of await this.listNames()) {
       const header = await readHeader(this.#path(name)).catch(ignoreErrno('Z_DATA_ERROR', 'Z_BUF_ERROR'));
       if (header?.volumesId !== undefined) volumesIds.push(header.volumesId);
     }

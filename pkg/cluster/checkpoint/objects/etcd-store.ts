@@ -19,7 +19,7 @@ const codec = createValueCodec('application/vnd.kubernetes.protobuf');
 /** A value names its own kind. The codec uses the resource only in its errors. */
 const anyResource = { name: 'object' } as StorageResource;
 
-class EtcdEntry implements StoreEntry {
+export class EtcdEntry implements StoreEntry {
   readonly key: string;
   readonly revision: number;
   readonly #value: Buffer;

@@ -13,6 +13,7 @@ import type { StoredLayer } from '../../images/oci/oci-layout.ts';
 import { isOlderAgent, type AgentCaller } from './agent-protocol.ts';
 import type { ClusterContainer } from './cluster-container.ts';
 import { uploadFile } from './container-files.ts';
+import type { PrunedImages } from '../../images/retention/unused-images.ts';
 
 /** Where the agent's messages go. */
 type Caller = Pick<AgentCaller, 'print' | 'onInterrupt'>;
@@ -66,5 +67,9 @@ export class ContainerImages {
 
   remove(references: readonly string[], force: boolean): Promise<readonly RemovedImage[]> {
     return this.#call('removeImages', { references, force });
+  }
+
+  prune(cacheBytesMax: number): Promise<PrunedImages> {
+    return this.#call('pruneImages', { cacheBytesMax });
   }
 }

@@ -15,6 +15,7 @@ const sharedTypes = {
   Nothing: { fields: {} },
   Descriptor: { fields: { mediaType: text(1), digest: text(2), size: integer(3) } },
   Mount: { fields: { type: text(1), source: text(2), options: many('string', 4) } },
+  Timestamp: { fields: { seconds: integer(1) } },
   FieldMask: { fields: { paths: many('string', 1) } },
 };
 
@@ -45,6 +46,7 @@ const content = version1({
 const snapshots = version1({
   Snapshots: {
     methods: {
+      Usage: method('KeyRequest', 'UsageResponse'),
       Stat: method('KeyRequest'),
       Prepare: method('CreateRequest', 'MountsResponse'),
       View: method('CreateRequest', 'MountsResponse'),
@@ -54,6 +56,7 @@ const snapshots = version1({
   KeyRequest: { fields: { snapshotter: text(1), key: text(2) } },
   CreateRequest: { fields: { snapshotter: text(1), key: text(2), parent: text(3) } },
   CommitRequest: { fields: { snapshotter: text(1), name: text(2), key: text(3) } },
+  UsageResponse: { fields: { size: integer(1) } },
   MountsResponse: { fields: { mounts: many('Mount', 1) } },
 });
 
@@ -73,7 +76,7 @@ const images = version1({
       Delete: method('NameRequest'),
     },
   },
-  Image: { fields: { name: text(1), labels: labels(2), target: one('Descriptor', 3) } },
+  Image: { fields: { name: text(1), labels: labels(2), target: one('Descriptor', 3), updatedAt: one('Timestamp', 8) } },
   ImageMessage: { fields: { image: one('Image', 1) } },
   ListResponse: { fields: { images: many('Image', 1) } },
   NameRequest: { fields: { name: text(1), sync: flag(2) } },

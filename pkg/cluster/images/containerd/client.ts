@@ -23,6 +23,7 @@ export interface TemporarySnapshot {
 export interface ImageRecord {
   readonly name: string;
   readonly target: Descriptor;
+  readonly updatedAt?: { readonly seconds?: number };
 }
 
 export interface Lease {
@@ -98,6 +99,7 @@ export class ContainerdClient {
     return response && (response.info?.labels ?? {});
   }
 
+  /** An empty value removes its label. */
   async addBlobLabels(digest: string, labels: Labels): Promise<void> {
     const paths = Object.keys(labels).map((name) => `labels.${name}`);
     await this.#call('content.v1.Content', 'Update', { info: { digest, labels }, mask: { paths } });
@@ -115,6 +117,15 @@ export class ContainerdClient {
       ignoreCriCodes('notFound'),
     );
     return response !== undefined;
+  }
+
+  /** Returns 0 if there is no such snapshot. The size does not include its parents. */
+  async snapshotBytes(key: string): Promise<number> {
+    const usage = await this.#call<{ readonly size?: number }>('snapshots.v1.Snapshots', 'Usage', {
+      snapshotter,
+      key,
+    }).catch(ignoreCriCodes('notFound'));
+    return Number(usage?.size ?? 0);
   }
 
   /** `Prepare` creates an empty, writable layer above `parent`. `View` shows `parent` itself. */
@@ -175,11 +186,11 @@ export class ContainerdClient {
     await this.#call('images.v1.Images', current === undefined ? 'Create' : 'Update', request);
   }
 
-  /** Resolves when the blobs and layers that only these names have kept are gone. */
-  async removeImages(names: readonly string[]): Promise<void> {
+  /** With `sync`, it resolves when the blobs and layers that only these names have kept are gone. */
+  async removeImages(names: readonly string[], { sync = true } = {}): Promise<void> {
     for (const name of names) {
-      const sync = name === names.at(-1);
-      await this.#call('images.v1.Images', 'Delete', { name, sync }).catch(ignoreCriCodes('notFound'));
+      const request = { name, sync: sync && name === names.at(-1) };
+      await this.#call('images.v1.Images', 'Delete', request).catch(ignoreCriCodes('notFound'));
     }
   }
 }

@@ -11,6 +11,8 @@ import { pathBelowRoot, type ContainerdRoot } from './root.ts';
 /** containerd's garbage collector removes a file that it finds before the file is registered. */
 const attemptsMax = 5;
 const referencePrefix = 'containerd.io/gc.ref';
+/** The label through which an image's configuration keeps its unpacked layers. */
+export const snapshotLabel = `${referencePrefix}.snapshot.${snapshotter}`;
 
 /** Returns the labels through which each blob keeps its children from being collected, by digest. */
 function referenceLabels(image: StoredImage, stores: BlobStores, keepsSnapshots: boolean): ReadonlyMap<string, Labels> {
@@ -28,7 +30,7 @@ function referenceLabels(image: StoredImage, stores: BlobStores, keepsSnapshots:
   labels.set(manifest.digest, ofManifest);
   const topLayer = chainIds(layers.map(({ diffId }) => diffId)).at(-1);
   if (keepsSnapshots && topLayer !== undefined) {
-    labels.set(config.digest, { [`${referencePrefix}.snapshot.${snapshotter}`]: topLayer });
+    labels.set(config.digest, { [snapshotLabel]: topLayer });
   }
   return labels;
 }

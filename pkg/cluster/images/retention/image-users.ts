@@ -36,25 +36,23 @@ function imagesOfSpec(spec: PodSpec | undefined): readonly string[] {
   ];
 }
 
+/** A resource whose objects name images. */
+export interface UserKind {
+  readonly resource: Resource<ApiObject>;
+  users(object: ApiObject): readonly ImageUser[];
+}
+
 /** `podSpec` returns undefined for an object that needs no images any more. */
-async function usersOfKind<T extends ApiObject>(
-  client: ApiClient,
-  resource: Resource<T>,
-  podSpec: (object: T) => PodSpec | undefined,
-): Promise<readonly ImageUser[]> {
-  const users: ImageUser[] = [];
-  let next: string | undefined;
-  do {
-    const page = await client.list(resource, { limit: pageSize, continue: next }, { deadlineMs });
-    for (const item of page.items) {
+function userKind<T extends ApiObject>(resource: Resource<T>, podSpec: (object: T) => PodSpec | undefined): UserKind {
+  return {
+    resource,
+    users(item: T) {
       const { namespace, name, deletionTimestamp } = item.metadata;
       const object = `${resource.kind} ${namespace}/${name}`;
       const isActivePod = resource.kind === 'Pod' && deletionTimestamp === undefined;
-      users.push(...imagesOfSpec(podSpec(item)).map((image) => ({ image, object, isActivePod })));
-    }
-    next = page.continue;
-  } while (next !== undefined && next !== '');
-  return users;
+      return imagesOfSpec(podSpec(item)).map((image) => ({ image, object, isActivePod }));
+    },
+  };
 }
 
 /** A StatefulSet or a DaemonSet stores a patch with its template. Other controllers can store any value. */
@@ -65,23 +63,35 @@ function revisionPodSpec({ data }: ControllerRevision): PodSpec | undefined {
 }
 
 /** Workloads count because they can be without a pod for a while, as a CronJob is between its runs. */
+export const userKinds: readonly UserKind[] = [
+  userKind(pods, ({ spec, status }) =>
+    status?.phase === 'Succeeded' || status?.phase === 'Failed' ? undefined : spec,
+  ),
+  userKind(deployments, ({ spec }) => spec?.template?.spec),
+  userKind(statefulSets, ({ spec }) => spec?.template?.spec),
+  userKind(daemonSets, ({ spec }) => spec?.template?.spec),
+  userKind(replicationControllers, ({ spec }) => spec?.template?.spec),
+  // These two have the former revisions, to which `kubectl rollout undo` returns.
+  userKind(replicaSets, ({ spec }) => spec?.template?.spec),
+  userKind(controllerRevisions, revisionPodSpec),
+  userKind(cronJobs, ({ spec }) => spec?.jobTemplate?.spec?.template?.spec),
+  userKind(jobs, ({ spec, status }) => {
+    const hasEnded = status?.conditions?.some(({ type }) => type === 'Complete' || type === 'Failed');
+    return hasEnded === true ? undefined : spec?.template?.spec;
+  }),
+];
+
+async function listUsersOfKind(client: ApiClient, kind: UserKind): Promise<readonly ImageUser[]> {
+  const users: ImageUser[] = [];
+  let next: string | undefined;
+  do {
+    const page = await client.list(kind.resource, { limit: pageSize, continue: next }, { deadlineMs });
+    users.push(...page.items.flatMap((item) => kind.users(item)));
+    next = page.continue;
+  } while (next !== undefined && next !== '');
+  return users;
+}
+
 export async function listImageUsers(client: ApiClient): Promise<readonly ImageUser[]> {
-  const lists = await Promise.all([
-    usersOfKind(client, pods, ({ spec, status }) =>
-      status?.phase === 'Succeeded' || status?.phase === 'Failed' ? undefined : spec,
-    ),
-    usersOfKind(client, deployments, ({ spec }) => spec?.template?.spec),
-    usersOfKind(client, statefulSets, ({ spec }) => spec?.template?.spec),
-    usersOfKind(client, daemonSets, ({ spec }) => spec?.template?.spec),
-    usersOfKind(client, replicationControllers, ({ spec }) => spec?.template?.spec),
-    // These two have the former revisions, to which `kubectl rollout undo` returns.
-    usersOfKind(client, replicaSets, ({ spec }) => spec?.template?.spec),
-    usersOfKind(client, controllerRevisions, revisionPodSpec),
-    usersOfKind(client, cronJobs, ({ spec }) => spec?.jobTemplate?.spec?.template?.spec),
-    usersOfKind(client, jobs, ({ spec, status }) => {
-      const hasEnded = status?.conditions?.some(({ type }) => type === 'Complete' || type === 'Failed');
-      return hasEnded === true ? undefined : spec?.template?.spec;
-    }),
-  ]);
-  return lists.flat();
+  return (await Promise.all(userKinds.map((kind) => listUsersOfKind(client, kind)))).flat();
 }
