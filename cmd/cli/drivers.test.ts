@@ -67,8 +67,10 @@ replaceExports('cluster/drivers/docker/image-names', {
 replaceExports('cluster/builder/engine-client', {
   startEngineService: recorded('start the service of the build engine', undefined),
   stopIdleEngine: recorded('stop the build engine', true),
-  withEngine: (_: unknown, bytesMax: number, work: () => Promise<unknown>) =>
-    work().finally(() => record(`[images] trim the build cache to ${bytesMax} bytes`)),
+  withEngine: (_: unknown, bytesMax: number, work: (lease: object) => Promise<unknown>) =>
+    work({ store: { directory: '/store' }, release: () => undefined }).finally(() =>
+      record(`[images] trim the build cache to ${bytesMax} bytes`),
+    ),
 });
 replaceExports('cluster/builder/registry-logins', {
   withLoginServer: (_directory: string, _sources: unknown, work: () => Promise<unknown>) => work(),
@@ -76,8 +78,12 @@ replaceExports('cluster/builder/registry-logins', {
 replaceExports('cluster/builder/engine/engine-blobs', {
   createEngineLayout: async () => undefined,
   engineBlobs: () => ({ image: () => ({ config: { digest: 'sha256:built' } }) }),
-  loadEngineImages: (_: string, images: readonly { name: string }[], load: (layout: string) => Promise<unknown>) =>
-    load(images.map(({ name }) => name).join()),
+  loadEngineImages: (
+    _: string,
+    _store: unknown,
+    images: readonly { name: string }[],
+    load: (layout: string) => Promise<unknown>,
+  ) => load(images.map(({ name }) => name).join()),
 });
 replaceExports('cluster/rootfs/build-images', {
   async buildImages({ stateDirectory }: ImageBuild) {

@@ -2,6 +2,7 @@
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
+import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';
@@ -60,6 +61,9 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
       session.print(`Removed the build cache of the cluster "${name}".`);
     }
   }
+  const stores = await new StorePool(userStoresDirectory(process.env)).prune();
+  if (stores.inUse > 0) session.print('Kept the build cache that a running build uses.');
+  else if (stores.removed > 0) session.print('Removed the build cache that your clusters share.');
   const cache = cacheDirectory(process.env);
   const removed = await host.progress.phase('cache emptied', () =>
     pruneCache(cache, host.bundle, line.boolean('all') === true),

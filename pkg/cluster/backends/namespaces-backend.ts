@@ -1,6 +1,5 @@
 import { assert } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { BuildCache } from '../builder/build-cache.ts';
 import { buildInCluster } from '../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
 import { openDockerEndpoint, type DockerEndpoint } from '../builder/docker-endpoint.ts';
@@ -144,7 +143,6 @@ export class NamespacesBackend implements ClusterBackend {
     const result = await shutDown(this.#options, this.#context.host, force);
     if (!result.isForced) {
       await syncFiles(this.#context.stateDirectory);
-      await new BuildCache(this.#context.stateDirectory).markSynced();
     }
     return result;
   }

@@ -5,19 +5,20 @@
 import { digestOfName, imageName, isPulledImage, topDigest } from '../images/oci/layout-index.ts';
 import { hostnameOf, isLoopback } from '../images/outbound/host-proxy.ts';
 import { allImages, userImages, type ImagePlaces } from '../images/store/cluster-images.ts';
-import type { BuildCache, ImageDigests } from './build-cache.ts';
+import type { ImageDigests } from './build-cache.ts';
 import { engineBlobs } from './engine/engine-blobs.ts';
+import type { EngineStore } from './store/engine-store.ts';
 
 /** Returns the pins that still apply: the cluster does not serve the name, and the cache still has the image. */
 export function validPins(
   pins: ImageDigests,
-  cache: BuildCache,
+  store: EngineStore,
   places: ImagePlaces,
   isOffline: boolean,
 ): ImageDigests {
   const clusterImages = allImages(places);
   const servedNames = new Set((isOffline ? clusterImages : userImages(places)).map(imageName));
-  const blobs = engineBlobs(cache);
+  const blobs = engineBlobs(store);
   const isValid = (name: string, digest: string): boolean => {
     const isBuiltIn = clusterImages.some((image) => imageName(image) === name && image.digest === digest);
     if (isBuiltIn || servedNames.has(name) || isLoopback(hostnameOf(new URL(`http://${name}`)))) {

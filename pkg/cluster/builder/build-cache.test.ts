@@ -8,27 +8,6 @@ const has = (name: string): boolean => existsSync(cache.pathOf(name));
 beforeEach(async () => {
   cache = new BuildCache(temporaryDirectory('build-cache-'));
   await cache.locked(() => cache.repair());
-  mkdirSync(cache.pathOf(cacheParts.engine));
-  writeFileSync(cache.pathOf(cacheParts.unsynced), '');
-});
-
-test("the engine's data survives a kill", async () => {
-  await cache.repair();
-  expect(has(cacheParts.engine)).toBe(true);
-});
-
-test("the engine's data survives a reboot if it was synced", async () => {
-  await cache.markSynced();
-  await cache.updateRecord({ bootId: 'earlier' });
-  await cache.repair();
-  expect(has(cacheParts.engine)).toBe(true);
-});
-
-test("the engine's data is dropped after a power cut, even if the cluster was stopped since then", async () => {
-  await cache.updateRecord({ bootId: 'earlier' });
-  await cache.markSynced();
-  await cache.repair();
-  expect(has(cacheParts.engine)).toBe(false);
 });
 
 test('the cache of release 2.3.0 is removed', async () => {

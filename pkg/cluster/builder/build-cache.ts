@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../base/errors.ts';
 import { listDirectory, readValue } from '../host/proc.ts';
@@ -11,13 +11,9 @@ import { StoredFile } from '../state/stored-file.ts';
 import type { DirectoryContext } from './build-request.ts';
 
 export interface ContextUse {
-  /** Selects BuildKit's copy of the context. */
-  readonly key: string;
-  /** A hash of the patterns of its .dockerignore file. */
-  readonly ignored: string;
   /** When the last build began to read it. */
   readonly usedMs: number;
-  /** The size of the copy that the docker driver has uploaded, or 0. */
+  /** The size of the copy that the docker driver has uploaded. */
   readonly bytes: number;
 }
 
@@ -51,10 +47,8 @@ export const cacheParts = {
   programs: 'programs',
   /** The `docker` command for a host that has none. */
   bin: 'bin',
-  /** The /var/lib of dockerd and its containerd. */
-  engine: 'engine',
-  /** Exists while the engine has files that may not be on the disk yet. */
-  unsynced: 'unsynced',
+  /** Has the engine's store if the user's cache cannot. */
+  stores: 'stores',
   sockets: 'sockets',
   log: 'engine.log',
   /** The docker driver's copies of contexts that no build is using. */
@@ -68,14 +62,17 @@ export const cacheParts = {
 /** The cache of Buildah, with which release 2.3.0 built. */
 export const formerCacheParts = ['storage', 'run', 'mounts'];
 
+/** The engine's data in release 2.4.0. A service of that release may still be running on it. */
+export const formerEngineParts = ['engine', 'unsynced'];
+
 /** Returns the path of a context's copy in the cache. */
 export function contextCopyName({ directory }: DirectoryContext): string {
   return `${cacheParts.contexts}/${createHash('sha256').update(directory).digest('hex').slice(0, 16)}`;
 }
 
-const currentBootId = (): string => readValue('/proc/sys/kernel/random/boot_id');
+export const currentBootId = (): string => readValue('/proc/sys/kernel/random/boot_id');
 
-/** What a cluster keeps between builds. */
+/** What a cluster keeps between builds. The results of steps are in the user's stores. */
 export class BuildCache {
   readonly directory: string;
   constructor(stateDirectory: string) {
@@ -112,9 +109,8 @@ export class BuildCache {
     const present = listDirectory(this.directory);
     const bootId = currentBootId();
     if (this.record.bootId !== bootId) {
-      // Neither BuildKit nor an upload syncs its files, so a power cut can leave them empty.
-      const damaged = present.includes(cacheParts.unsynced) ? [cacheParts.engine, cacheParts.unsynced] : [];
-      await this.remove([cacheParts.contexts, ...damaged]);
+      // An upload does not sync its files, so a power cut can leave them empty.
+      await this.remove([cacheParts.contexts, ...formerEngineParts.filter((name) => present.includes(name))]);
       await this.updateRecord({ bootId });
     }
     await this.remove(formerCacheParts.filter((name) => present.includes(name)));
@@ -123,13 +119,6 @@ export class BuildCache {
     }
     for (const name of [cacheParts.programs, cacheParts.sockets, cacheParts.contexts]) {
       await mkdir(this.pathOf(name), { recursive: true, mode: 0o700 });
-    }
-  }
-
-  /** Call this when the engine has ended, and the file system was synced afterwards. */
-  async markSynced(): Promise<void> {
-    if (this.record.bootId === currentBootId()) {
-      await rm(this.pathOf(cacheParts.unsynced), { force: true });
     }
   }
 

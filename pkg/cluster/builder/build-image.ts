@@ -17,13 +17,13 @@ import { requireSandbox, type BuildTarget } from './build-target.ts';
 import { directoryContexts } from './buildx-arguments.ts';
 import { claimContextKey } from './context-keys.ts';
 import { adaptDockerfile } from './dockerfile/adapt-dockerfile.ts';
-import { withEngine } from './engine-client.ts';
+import { withEngine, type EngineLease } from './engine-client.ts';
 import { createEngineLayout, engineBlobs, loadEngineImages } from './engine/engine-blobs.ts';
 import { prepareBuilder } from './install-buildkit.ts';
 import { withLoginServer } from './registry-logins.ts';
 import { runBuildx } from './run-buildx.ts';
 
-interface BuildSetup extends BuildTarget {
+interface BuildSetup extends BuildTarget, EngineLease {
   readonly cache: BuildCache;
   readonly network: NetworkSettings;
   readonly programs: string;
@@ -44,12 +44,12 @@ async function keepUploads(request: BuildRequest, cache: BuildCache): Promise<vo
 }
 
 async function runSteps(request: BuildRequest, setup: BuildSetup): Promise<void> {
-  const { stateDirectory, cache, network, directory, progress, signal } = setup;
+  const { stateDirectory, cache, store, network, directory, progress, signal } = setup;
   const places = imagePlaces(stateDirectory);
   const checksRegistries = request.pulls || request.platform !== undefined;
-  const earlierPulls = validPins(cache.record.baseImages, cache, places, network.offline);
+  const earlierPulls = validPins(cache.record.baseImages, store, places, network.offline);
   const pins = checksRegistries ? {} : { ...earlierPulls, ...pulledTags(places) };
-  const contextKey = await claimContextKey(cache, directoryContexts(request), signal);
+  const contextKey = await claimContextKey(cache, store, directoryContexts(request), signal);
   const dockerfile = adaptDockerfile(request.dockerfile, { isOffline: network.offline });
   const output = new BuildOutput();
   const onOutput = (text: string): void => {
@@ -64,20 +64,25 @@ async function runSteps(request: BuildRequest, setup: BuildSetup): Promise<void>
   }
   await cache.locked(() => {
     const baseImages = { ...cache.record.baseImages, ...output.baseImages };
-    return cache.updateRecord({ baseImages: validPins(baseImages, cache, places, network.offline) });
+    return cache.updateRecord({ baseImages: validPins(baseImages, store, places, network.offline) });
   }, signal);
 }
 
 async function buildAndLoad(request: BuildRequest, setup: BuildSetup): Promise<BuiltImage> {
-  const { stateDirectory, cache, directory, load } = setup;
+  const { stateDirectory, cache, store, directory } = setup;
   // Buildx finds that this layout has every blob already, and so writes only its index.
   const layout = path.join(directory, 'output');
-  await createEngineLayout(cache, layout);
+  await createEngineLayout(store, layout);
   await runSteps(request, setup).finally(() => keepUploads(request, cache));
   const built = must(layoutImages(layout)[0], 'Buildx has written an image');
-  const image = must(engineBlobs(cache).image(namedRow('', built)), 'the engine has all blobs of its build');
+  const image = must(engineBlobs(store).image(namedRow('', built)), 'the engine has all blobs of its build');
   const images = request.tags.map((name) => ({ ...image, name }));
-  return { id: image.config.digest, loaded: await loadEngineImages(stateDirectory, images, load) };
+  const load: LoadLayout = (exported) => {
+    // Another cluster may be waiting for the store.
+    setup.release();
+    return setup.load(exported);
+  };
+  return { id: image.config.digest, loaded: await loadEngineImages(stateDirectory, store, images, load) };
 }
 
 /** Builds a Dockerfile with BuildKit, and loads the image. Other commands can use the cluster until the load. */
@@ -89,10 +94,12 @@ export async function buildInCluster(
   const { network } = sandbox.config;
   const cache = new BuildCache(target.stateDirectory);
   const programs = await prepareBuilder(cache, { ...target, caFiles: network.caFiles });
-  const build = (directory: string): Promise<BuiltImage> =>
-    buildAndLoad(request, { ...target, cache, network, programs, directory });
+  const build = (lease: EngineLease): Promise<BuiltImage> =>
+    cache.withDirectory((directory) =>
+      buildAndLoad(request, { ...target, ...lease, cache, network, programs, directory }),
+    );
   try {
-    return await withEngine(target, request.cacheBytesMax, () => cache.withDirectory(build));
+    return await withEngine(target, request.cacheBytesMax, build);
   } catch (cause) {
     // A process loses its root directory as soon as it begins to exit.
     if (existsSync(`/proc/${sandbox.pid}/root`)) {

@@ -7,7 +7,7 @@ import { attempt, errorMessage, isNotFound } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { nanoScale, parseQuantity } from '../../base/quantity.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
-import type { Environment } from '../host/host-user.ts';
+import { cacheDirectory, type Environment } from '../host/host-user.ts';
 import type { BuildRequest, DirectoryContext, NamedContext } from './build-request.ts';
 import { DockerignoreRules, literalPattern, parseDockerignore } from './dockerignore.ts';
 
@@ -32,7 +32,7 @@ export interface BuildEnvironment {
   readonly env: Environment;
   /** Relative paths start here. */
   readonly workingDirectory: string;
-  /** It is never a part of a context, because it has the build cache. */
+  /** It is never a part of a context, and neither is the user's cache. */
   readonly stateDirectory: string;
   readonly readInput: () => Promise<string>;
 }
@@ -150,17 +150,23 @@ function contextDirectory(what: string, source: string, { workingDirectory }: Bu
   return realpathSync(directory);
 }
 
+/** Returns the pattern that excludes `excluded` from a context, or none if it is not below that. */
+function patternsExcluding(context: string, excluded: string): readonly string[] {
+  const relative = path.relative(context, attempt(() => realpathSync(excluded)) ?? excluded);
+  const names = relative.split(path.sep);
+  return names[0] === '..' || names[0] === '' || path.isAbsolute(relative) ? [] : [literalPattern(names.join('/'))];
+}
+
 /** `ownIgnoreFile` takes precedence over the directory's .dockerignore. */
 async function readContext(
   directory: string,
-  { stateDirectory }: BuildEnvironment,
+  { stateDirectory, env }: BuildEnvironment,
   ownIgnoreFile = '',
 ): Promise<DirectoryContext> {
   const file = [ownIgnoreFile, path.join(directory, '.dockerignore')].find((candidate) => existsSync(candidate));
   const text = file === undefined ? '' : (await readNamedFile('.dockerignore', file)).toString();
-  const state = path.relative(directory, attempt(() => realpathSync(stateDirectory)) ?? stateDirectory).split(path.sep);
-  const hasState = state[0] !== '..' && state[0] !== '' && !path.isAbsolute(state.join(path.sep));
-  const ignorePatterns = [...parseDockerignore(text), ...(hasState ? [literalPattern(state.join('/'))] : [])];
+  const ownFiles = [stateDirectory, cacheDirectory(env)].flatMap((excluded) => patternsExcluding(directory, excluded));
+  const ignorePatterns = [...parseDockerignore(text), ...ownFiles];
   // An invalid pattern fails here, before anything is downloaded.
   void new DockerignoreRules(ignorePatterns);
   return { directory, ignorePatterns };

@@ -14,6 +14,7 @@ import { poll } from '../host/poll.ts';
 import { BuildCache, cacheParts } from './build-cache.ts';
 import type { BuildTarget } from './build-target.ts';
 import { builderSockets, withShortPath } from './socket-paths.ts';
+import { EngineStore } from './store/engine-store.ts';
 
 /** What the service has in addition to Docker's API. */
 export const serviceRoutes = {
@@ -26,7 +27,11 @@ export const serviceRoutes = {
   stop: '/coxswain/stop',
 } as const;
 
+/** In the response to a lease: the directory of the engine's store, percent-encoded. */
+export const storeHeader = 'coxswain-store';
+
 const startMsMax = 60_000;
+const silentMsMax = 3_000;
 
 export function withServiceSocket<T>(cache: BuildCache, work: (socketPath: string) => Promise<T>): Promise<T> {
   return withShortPath(cache.pathOf(cacheParts.sockets), (sockets) => work(path.join(sockets, builderSockets.service)));
@@ -65,19 +70,26 @@ export function startEngineService(target: BuildTarget): Promise<void> {
   });
 }
 
-interface EngineLease {
+export interface EngineLease {
+  readonly store: EngineStore;
+  /** Ends the lease before the work has ended. */
+  readonly release: () => void;
+}
+
+interface LeaseCall {
   readonly request: ClientRequest;
   readonly response: IncomingMessage;
 }
 
-async function takeLease(target: BuildTarget, cacheBytesMax: number): Promise<EngineLease> {
+async function takeLease(target: BuildTarget, cacheBytesMax: number): Promise<LeaseCall> {
   const cache = new BuildCache(target.stateDirectory);
   await startEngineService(target);
   return withServiceSocket(cache, async (socketPath) => {
     const route = `${serviceRoutes.lease}?cacheBytesMax=${cacheBytesMax}`;
     const request = httpRequest({ socketPath, path: route, method: 'POST', agent: false, signal: target.signal });
     request.on('error', () => undefined).flushHeaders();
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    const notice = setTimeout(() => target.progress.note('Waiting for the build engine and its cache'), silentMsMax);
+    const [response] = (await once(request, 'response').finally(() => clearTimeout(notice))) as [IncomingMessage];
     if (response.statusCode !== 200) {
       const { message } = (await json(response).finally(() => request.destroy())) as { readonly message: string };
       throw startError(cache, message);
@@ -87,7 +99,11 @@ async function takeLease(target: BuildTarget, cacheBytesMax: number): Promise<En
 }
 
 /** Runs `work` while the engine is running, and then brings the cache within its limit. */
-export async function withEngine<T>(target: BuildTarget, cacheBytesMax: number, work: () => Promise<T>): Promise<T> {
+export async function withEngine<T>(
+  target: BuildTarget,
+  cacheBytesMax: number,
+  work: (lease: EngineLease) => Promise<T>,
+): Promise<T> {
   const { request, response } = await takeLease(target, cacheBytesMax).catch((err: unknown) => {
     target.signal?.throwIfAborted();
     // An idle service may have exited just now.
@@ -97,8 +113,13 @@ export async function withEngine<T>(target: BuildTarget, cacheBytesMax: number, 
     return takeLease(target, cacheBytesMax);
   });
   const trimming = text(response).catch(errorMessage);
-  const result = await work().finally(() => {
-    request.end();
+  const header = response.headers[storeHeader];
+  // A service of release 2.4.0 has its data in the cluster's directory.
+  const directory =
+    typeof header === 'string' ? decodeURIComponent(header) : new BuildCache(target.stateDirectory).directory;
+  const release = (): void => void request.end();
+  const result = await work({ store: new EngineStore(directory), release }).finally(() => {
+    release();
     return trimming;
   });
   const problem = await trimming;

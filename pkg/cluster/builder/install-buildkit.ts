@@ -7,6 +7,7 @@ import { removePath } from '../host/removal.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { fetchGroup, type RootfsBuild } from '../rootfs/build-rootfs.ts';
 import { pinnedGroup } from '../rootfs/package-list.ts';
+import { shareBuildPrograms } from '../rootfs/shared-cache.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from '../rootfs/unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
 import { isIntact, recordContents } from '../state/tree-contents.ts';
@@ -40,6 +41,7 @@ async function unpackWithNodeTools(files: readonly string[], target: string): Pr
  * the caller removes. The user's cache keeps them for other clusters.
  */
 export async function installBuildKit(target: string, build: RootfsBuild): Promise<void> {
+  build.progress('downloading from Debian');
   await fetchGroup('buildkit', build);
   // If Debian has replaced the pinned packages, this has their successors.
   const debs = path.join(cacheFiles.debs.pathIn(build.cache), 'buildkit');
@@ -49,7 +51,7 @@ export async function installBuildKit(target: string, build: RootfsBuild): Promi
 
   const unpacked = path.join(build.cache, 'programs');
   await mkdir(unpacked, { recursive: true });
-  build.progress('unpacking the packages');
+  build.progress('unpacking');
   if (missingUnpackTools().length === 0) {
     await unpackPackages(files, unpacked, excludedFiles);
   } else {
@@ -64,7 +66,7 @@ export interface BuilderSetup extends Pick<RootfsBuild, 'deployDirectory' | 'caF
   readonly progress: Progress;
 }
 
-/** Repairs the cache, and downloads the programs unless it has them. Returns their directory. */
+/** Repairs the cache, and gives it the programs unless it has them. Returns their directory. */
 export function prepareBuilder(cache: BuildCache, setup: BuilderSetup): Promise<string> {
   const { deployDirectory, caFiles, progress, signal } = setup;
   const programs = cache.pathOf(cacheParts.programs, buildKitVersion(deployDirectory));
@@ -75,8 +77,7 @@ export function prepareBuilder(cache: BuildCache, setup: BuilderSetup): Promise<
   return cache.locked(async () => {
     await cache.repair();
     if (!(await isIntact(programs))) {
-      progress.note('Downloading BuildKit from Debian');
-      await progress.loggedPhase('BuildKit installed', install);
+      await shareBuildPrograms(programs, () => progress.loggedPhase("BuildKit's packages", install), signal);
     }
     return programs;
   }, signal);

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { BuildCache, cacheParts, formerCacheParts } from './build-cache.ts';
+import { BuildCache, cacheParts, formerCacheParts, formerEngineParts } from './build-cache.ts';
 import type { BuildTarget } from './build-target.ts';
 import { stopIdleEngine, withEngine } from './engine-client.ts';
 import { engineNamesFile } from './engine/engine-names.ts';
@@ -16,12 +16,12 @@ export async function removeFromEngine(
   }
 }
 
-/** Removes a cluster's build cache, unless a build is running. Returns whether there was one to remove. */
+/** Removes a cluster's part of the build cache, unless a build is running. Returns whether there was one to remove. */
 export async function pruneBuildCache(stateDirectory: string): Promise<boolean> {
   const cache = new BuildCache(stateDirectory);
   // A shell may have the client of `coxswain docker-env` in its PATH.
   const programs = cache.record.dockerEnv === undefined ? cache.entries(cacheParts.programs) : [];
-  const parts = [cacheParts.engine, ...formerCacheParts, ...programs];
+  const parts = [cacheParts.stores, engineNamesFile.name, ...formerEngineParts, ...formerCacheParts, ...programs];
   if (!parts.some((name) => existsSync(cache.pathOf(name)))) {
     return false;
   }
@@ -29,7 +29,7 @@ export async function pruneBuildCache(stateDirectory: string): Promise<boolean> 
     if (!(await stopIdleEngine(cache))) {
       return false;
     }
-    await cache.remove([...parts, cacheParts.contexts, cacheParts.uploads, engineNamesFile.name]);
+    await cache.remove([...parts, cacheParts.contexts, cacheParts.uploads]);
     await cache.updateRecord({ contexts: {}, baseImages: {} });
     await cache.repair();
     return true;

@@ -1,9 +1,9 @@
 /**
- * Shares built nodes between a user's clusters. `images` has the latest build, and is all that release 2.4.0 and older
- * know. `releases` has hard links to the builds of the most recently used releases.
+ * Shares built nodes and programs between a user's clusters. `images` has the latest nodes, and is all that release
+ * 2.4.0 and older know. `releases` has hard links to the nodes of the most recently used releases.
  */
 import { accessSync, chmodSync, constants, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
-import { copyFile, mkdir, readlink, rename, rm, stat, symlink, utimes } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readlink, rename, rm, stat, symlink, utimes } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { attempt, errorCode } from '../../base/errors.ts';
@@ -16,7 +16,7 @@ import { DownloadStore } from './download-store.ts';
 import { cacheFiles, targetOfTemporary, userCacheFiles } from '../state/layout.ts';
 import { fingerprint } from './fingerprint.ts';
 import { withClusterLock, type LockOptions } from '../state/cluster-lock.ts';
-import { contentsFile } from '../state/tree-contents.ts';
+import { contentsFile, isIntact } from '../state/tree-contents.ts';
 
 const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
 const sharedReleases = (): string => userCacheFiles.releases.pathIn(cacheDirectory(process.env));
@@ -51,8 +51,10 @@ function tryLink(source: string, target: string): boolean {
   return attempt(link, 'EXDEV', 'EMLINK') ?? false;
 }
 
+const nodeBuildEntries = (cache: string): Promise<readonly string[]> => buildEntries(cache, 'all');
+
 /** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */
-async function replaceWithLinks(from: string, to: string): Promise<void> {
+async function replaceWithLinks(from: string, to: string, listEntries = nodeBuildEntries): Promise<void> {
   const [fresh, previous] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
   try {
     await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
@@ -62,7 +64,7 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
       if (pid === process.pid || (pid > 0 && !isRunning(pid))) await removePath(path.join(path.dirname(to), name));
     }
     const { ino } = await stat(from);
-    const built = await buildEntries(from, 'all');
+    const built = await listEntries(from);
     await linkTree(from, fresh, (name) => built.includes(name));
     // Another process may have replaced the source meanwhile.
     if ((await stat(from)).ino !== ino) return;
@@ -77,8 +79,11 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
 }
 
 /** A cluster that found the shared build half replaced would build its own. A read-only cache needs no lock. */
-function withCacheLock(work: () => Promise<void>, options: LockOptions): Promise<void> {
-  const directory = cacheDirectory(process.env);
+function withCacheLock(
+  work: () => Promise<void>,
+  options: LockOptions,
+  directory = cacheDirectory(process.env),
+): Promise<void> {
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     accessSync(directory, constants.W_OK);
@@ -89,14 +94,17 @@ function withCacheLock(work: () => Promise<void>, options: LockOptions): Promise
 }
 
 /** Executables are run from the shared cache, so other users must not be able to write to it. */
-function isPrivate(directory: string): boolean {
+export function isPrivateDirectory(directory: string): boolean {
   const found = statSync(directory, { throwIfNoEntry: false });
   return found !== undefined && found.uid === process.getuid?.() && (found.mode & 0o022) === 0;
 }
 
 export function sharedDownloads(env: Environment): DownloadStore {
   const cache = cacheDirectory(env);
-  return new DownloadStore(userCacheFiles.downloads.pathIn(cache), () => !existsSync(cache) || isPrivate(cache));
+  return new DownloadStore(
+    userCacheFiles.downloads.pathIn(cache),
+    () => !existsSync(cache) || isPrivateDirectory(cache),
+  );
 }
 
 /** Returns the release for which a cache was last built. */
@@ -127,7 +135,7 @@ export async function hasSharedBuild(bundle: string): Promise<boolean> {
 
 /** Seeds a new cluster's cache with this user's build for a bundle. Each builder then checks its own entries. */
 export async function takeSharedCache(cache: string, bundle: string): Promise<void> {
-  if (existsSync(cache) || !isPrivate(cacheDirectory(process.env))) return;
+  if (existsSync(cache) || !isPrivateDirectory(cacheDirectory(process.env))) return;
   const release = await bundleRelease(bundle);
   await withCacheLock(async () => replaceWithLinks(await closestBuild(release), cache), { isShared: true });
   if (release !== undefined) await markUsed(releaseDirectory(release));
@@ -153,7 +161,9 @@ function markUsed(directory: string): Promise<void> {
 
 /** Removes all but the most recently used entries of a directory. The caller holds the lock. */
 async function dropLeastUsed(directory: string): Promise<void> {
-  const entries = listDirectory(directory).map((name) => path.join(directory, name));
+  const entries = listDirectory(directory)
+    .filter((name) => !name.startsWith('.'))
+    .map((name) => path.join(directory, name));
   const usedMs = (entry: string): number => statSync(entry, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   for (const entry of entries.sort((a, b) => usedMs(b) - usedMs(a)).slice(releasesMax)) {
     await removePath(entry).catch(() => undefined);
@@ -173,7 +183,7 @@ async function keepLatestRelease(): Promise<void> {
 export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
-  if (existsSync(path.dirname(shared)) && !isPrivate(path.dirname(shared))) return;
+  if (existsSync(path.dirname(shared)) && !isPrivateDirectory(path.dirname(shared))) return;
   const release = await builtRelease(cache);
   const isUnchanged = (await buildVersion(cache)) === (await buildVersion(await closestBuild(release)));
   // A build that came from `releases` leaves `images` to an older release, which would otherwise build again.
@@ -182,4 +192,29 @@ export async function keepSharedCache(cache: string): Promise<void> {
   } else if (release !== undefined && !existsSync(releaseDirectory(release))) {
     await withCacheLock(keepLatestRelease, { isShared: false });
   }
+}
+
+/**
+ * Gives a cluster the build engine's programs, whose version is the name of `target`. Only the first of a user's
+ * clusters calls `install`, and parallel ones wait for it.
+ */
+export async function shareBuildPrograms(
+  target: string,
+  install: () => Promise<void>,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const cache = cacheDirectory(process.env);
+  if (existsSync(cache) && !isPrivateDirectory(cache)) return install();
+  const versions = userCacheFiles.buildPrograms.pathIn(cache);
+  const shared = path.join(versions, path.basename(target));
+  const provide = async (): Promise<void> => {
+    await replaceWithLinks(shared, target, readdir);
+    if (!(await isIntact(target))) {
+      await install();
+      await replaceWithLinks(target, shared, readdir);
+    }
+    await markUsed(shared);
+    await dropLeastUsed(versions);
+  };
+  await withCacheLock(provide, { signal }, versions);
 }

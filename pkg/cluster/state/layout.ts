@@ -157,7 +157,7 @@ export const cacheFiles = {
   dockerImages: new StoredPath('docker-images'),
   nodeImage: new StoredPath('node.tar'),
   packagedImages: new StoredPath('images.new'),
-  /** BuildKit and the build cache. builder/build-cache.ts declares its entries. */
+  /** The programs and sockets of the build engine. builder/build-cache.ts declares its entries. */
   builder: new StoredPath('builder'),
 };
 
@@ -227,7 +227,10 @@ export const userCacheFiles = {
   releases: new StoredPath('releases'),
   downloads: new StoredPath('downloads'),
   layers: new StoredPath('layers'),
+  buildPrograms: new StoredPath('buildkit'),
 };
+/** Also in the user's cache. Engines may be running on these, so only builder/store removes them. */
+export const buildStores = new StoredPath('builds');
 /** A read-only installation unpacks itself into a directory that is named by its hash. */
 export const userCacheNames = namesOf(userCacheFiles, 'lock', 'clients', '(envtest-)?[0-9a-f]{12}');
 

@@ -302,7 +302,7 @@ mode 700
       return result;
     };
     const cachedFiles = async (): Promise<readonly string[]> => {
-      const names = await mustRun('find', [cache.directory, '-name', '*.large', '-printf', '%f\\n']);
+      const names = await mustRun('find', [developer.buildStores, '-name', '*.large', '-printf', '%f\\n']);
       return names.split('\n').filter(Boolean).sort();
     };
     await buildWithin('0', 'first');
@@ -315,7 +315,7 @@ mode 700
     expect((await buildWithin('32M', 'middle')).stderr).not.toContain('HAS-RUN');
   });
 
-  test('stop ends a build, and prune and delete remove the cache, whoever owns its files', async () => {
+  test('stop ends a build, and prune removes the cache, whoever owns its files', async () => {
     const project = developer.project({ Dockerfile: webDockerfile, 'index.html': 'last' });
     await developer.build('-t', 'web:dev', project);
     const endless = developer.project({ Dockerfile: 'FROM busybox\nRUN echo waiting; sleep 1000' });
@@ -329,7 +329,7 @@ mode 700
     await expect(developer.build('-t', 'web:dev', project)).rejects.toThrow(/the cluster is not running/);
     if (downloads) {
       expect(await developer.coxswain('prune')).toContain('Removed the build cache');
-      expect(existsSync(cache.pathOf(cacheParts.engine))).toBe(false);
+      expect(existsSync(developer.buildStores)).toBe(false);
       expect(cache.entries(cacheParts.programs)).toEqual([]);
     }
     await developer.coxswain('delete');

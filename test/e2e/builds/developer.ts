@@ -19,6 +19,7 @@ const networkVariables = Object.entries(process.env)
 export class Developer {
   readonly home = mkdtempSync('/var/tmp/coxswain-build-');
   readonly stateDirectory = path.join(this.home, 'state/coxswain/clusters/default');
+  readonly buildStores = path.join(this.home, 'cache/coxswain/builds');
   readonly #traits: string;
   #projects = 0;
   #pods = 0;

@@ -80,3 +80,14 @@ test('steps have outbound access until the cluster is offline', async () => {
   expect(await build('FROM quay.io/team/app:1')).toMatch(/^failed: image .*\nfix: +the cluster is offline/m);
   expect(host.takeRequests().filter((line) => !/mirror\.test|5003/.test(line))).toEqual([]);
 });
+
+test('a new cluster asks the registry for a base image, but does not download it again', async () => {
+  await host.coxswain(['delete', 'builds', '--force']);
+  await host.create('builds', ['--quick', `--ca=${host.caFile}`]);
+  await provideBuildKit(path.join(host.directory, 'home/state/coxswain/clusters/builds'));
+  host.takeRequests();
+  expect(await baseOf('ghcr.io/team/app:1')).toBe('ghcr.io/team/app:1');
+  const requests = host.takeRequests().join('\n');
+  expect(requests).toContain('/manifests/');
+  expect(requests).not.toContain('/blobs/');
+});

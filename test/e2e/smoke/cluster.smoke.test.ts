@@ -26,6 +26,8 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const name of ['first', 'second']) await coxswain('delete', name).catch(() => undefined);
+  // The build cache has files that an ordinary user cannot remove directly.
+  await coxswain('prune');
   user.remove();
 });
 

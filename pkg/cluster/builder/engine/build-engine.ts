@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import path from 'node:path';
@@ -9,19 +10,24 @@ import { notRunningError } from '../../contracts/cluster-error.ts';
 import type { ClusterNode } from '../../contracts/node.ts';
 import { openPortsThrough } from '../../forwarding/forward-listen.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
+import { cacheDirectory } from '../../host/host-user.ts';
+import { readValue } from '../../host/proc.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { hostPidOfNode, nodePids } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { resolveTag } from '../../images/outbound/registry-digest.ts';
-import { cacheOf, sandboxOf } from '../../state/layout.ts';
-import { BuildCache, cacheParts } from '../build-cache.ts';
+import { LayerCache } from '../../images/registry/layer-cache.ts';
+import { cacheOf, sandboxOf, userCacheFiles } from '../../state/layout.ts';
+import { BuildCache, cacheParts, formerEngineParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
 import { writeDockerCommand } from '../docker-command.ts';
 import { FrontendServer } from '../frontend/frontend-server.ts';
 import { prepareBuilder } from '../install-buildkit.ts';
 import { builderSockets } from '../socket-paths.ts';
+import type { EngineStore } from '../store/engine-store.ts';
+import { canShareStores, StorePool, userStoresDirectory } from '../store/store-pool.ts';
 import type { BuilderFiles } from '../toolbox-files.ts';
 import { engineFiles } from './engine-config.ts';
 import { startEngineProcess, type EngineLaunch } from './engine-process.ts';
@@ -49,6 +55,8 @@ export interface EngineSetup extends EngineCluster, Pick<RunningSandbox, 'config
 export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice'> {
   readonly socket: string;
   readonly containerdSocket: string;
+  readonly store: EngineStore;
+  readonly pool: StorePool;
   readonly untagged: UntaggedResults;
   readonly names: EngineNames;
   readonly gateway: Pick<RegistryGateway, 'admitRegistry' | 'preferRegistry'>;
@@ -57,6 +65,8 @@ export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice
 export interface EngineEvents {
   /** The cache can drop more than when it was last trimmed. */
   readonly onGarbage: (engine: BuildEngine) => void;
+  /** Another process is waiting for the engine's store. */
+  readonly onStoreWanted: () => void;
 }
 
 const resolveMsMax = 30_000;
@@ -82,9 +92,12 @@ async function openPortBeside(stateDirectory: string, pid: number, address: stri
   return listener.server as Server;
 }
 
-function createFrontend({ stateDirectory, sockets, logger }: EngineSetup, pids: EngineLaunch['pids']): FrontendServer {
+function createFrontend(
+  { stateDirectory, sockets, logger }: EngineSetup,
+  { pids, store }: EngineLaunch,
+): FrontendServer {
   return new FrontendServer({
-    directory: new BuildCache(stateDirectory).pathOf(cacheParts.engine, 'frontend'),
+    directory: path.join(store.data, 'frontend'),
     sockets,
     busybox: path.join(currentRootfs(cacheOf(stateDirectory)), 'usr/bin/busybox'),
     openPort: () => openPortBeside(stateDirectory, must(hostPidOfNode(pids), 'the node is running'), '127.0.0.1', 0),
@@ -92,32 +105,24 @@ function createFrontend({ stateDirectory, sockets, logger }: EngineSetup, pids: 
   });
 }
 
-export async function startBuildEngine(setup: EngineSetup, events: EngineEvents): Promise<BuildEngine> {
-  const { stateDirectory, config, sockets, load, logger } = setup;
-  const root = sandboxOf(stateDirectory);
-  const cache = new BuildCache(stateDirectory);
-  const node = (await setup.nodes()).find(({ isUp }) => isUp);
-  const pids = node && nodePids(root, node.name);
-  if (node === undefined || pids === undefined) {
-    throw notRunningError();
-  }
-  const programs = await prepareBuilder(cache, { ...setup, caFiles: config.network.caFiles });
-  // The command may name another version of the programs, which no engine needs now.
-  await writeDockerCommand(stateDirectory, programs);
-  await cache.remove(cache.entries(cacheParts.programs).filter((name) => cache.pathOf(name) !== programs));
+type ConnectedDaemons = Pick<BuildEngine, 'socket' | 'containerdSocket' | 'names' | 'gateway' | keyof Stoppable>;
 
-  const daemons = await startEngineProcess({ ...setup, programs, pids, files: await collectFiles(setup, node) });
-  const frontend = createFrontend(setup, pids);
+/** Starts the daemons, and connects them to the cluster's images and network. */
+async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<ConnectedDaemons> {
+  const { stateDirectory, config, sockets, load } = setup;
+  const daemons = await startEngineProcess(launch);
+  const frontend = createFrontend(setup, launch);
   const registries = { network: config.network, env: setup.env };
   const socket = path.join(sockets, builderSockets.containerd);
-  const transfer = new ContainerdImageTransfer({ stateDirectory, socket, registries, load });
-  const names = new EngineNames(transfer, cache.directory);
+  const transfer = new ContainerdImageTransfer({ stateDirectory, store: launch.store, socket, registries, load });
+  const names = new EngineNames(transfer, new BuildCache(stateDirectory).directory);
   const gateway = new RegistryGateway({
     uplinkSocket: setup.uplinkSocket,
     key: config.key,
     network: config.network,
     openPort: (address, port) => openPortBeside(stateDirectory, daemons.pid, address, port),
     frontend,
+    layers: new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(setup.env)), setup.logger),
     resolveHiddenTag: async (name, login) =>
       transfer.hidesRegistry(name) ? resolveTag(name, { ...registries, login }, resolveMsMax) : undefined,
   });
@@ -125,7 +130,7 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
     transfer.close();
     await gateway.close();
     await frontend.close();
-    await daemons.stop().catch((err: unknown) => logger.warn({ cause: errorMessage(err) }, 'cannot sync the cache'));
+    await daemons.stop();
   };
   try {
     await gateway.start();
@@ -134,16 +139,71 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
     await stop();
     throw err;
   }
-  const engine: BuildEngine = {
+  const isUsable = (): boolean => daemons.isRunning();
+  return {
     socket: path.join(sockets, builderSockets.dockerd),
     containerdSocket: socket,
     names,
-    untagged: new UntaggedResults(new SystemClock(), () => events.onGarbage(engine)),
-    pruneAdvice: setup.pruneAdvice,
     gateway,
-    // A node that has restarted has another network namespace.
-    isUsable: () => daemons.isRunning() && nodePids(root, node.name)?.[1] === pids[1],
+    isUsable,
     stop,
   };
-  return engine;
+}
+
+/** Returns the directory of the programs, and removes what only earlier releases need. */
+async function preparePrograms(setup: EngineSetup, cache: BuildCache): Promise<string> {
+  const programs = await prepareBuilder(cache, { ...setup, caFiles: setup.config.network.caFiles });
+  // The command may name another version of the programs, which no engine needs now.
+  await writeDockerCommand(setup.stateDirectory, programs);
+  const otherPrograms = cache.entries(cacheParts.programs).filter((name) => cache.pathOf(name) !== programs);
+  await cache.remove([...otherPrograms, ...formerEngineParts]);
+  return programs;
+}
+
+/** A store has the databases of one version of Docker, and its files have the owners of one mapping of IDs. */
+function storeKind(programs: string, sandboxPid: number): string {
+  const idMaps = ['uid_map', 'gid_map'].map((name) => readValue(`/proc/${sandboxPid}/${name}`));
+  return createHash('sha256')
+    .update([path.basename(programs), ...idMaps].join())
+    .digest('hex')
+    .slice(0, 12);
+}
+
+export async function startBuildEngine(setup: EngineSetup, events: EngineEvents): Promise<BuildEngine> {
+  const { stateDirectory, env, logger } = setup;
+  const root = sandboxOf(stateDirectory);
+  const cache = new BuildCache(stateDirectory);
+  const node = (await setup.nodes()).find(({ isUp }) => isUp);
+  const pids = node && nodePids(root, node.name);
+  if (node === undefined || pids === undefined) {
+    throw notRunningError();
+  }
+  const programs = await preparePrograms(setup, cache);
+  const files = await collectFiles(setup, node);
+  const isShared = canShareStores(env, cache.directory);
+  const pool = new StorePool(isShared ? userStoresDirectory(env) : cache.pathOf(cacheParts.stores));
+  const { store, unlock } = await pool.borrow(storeKind(programs, pids[0]), events.onStoreWanted);
+  try {
+    const markSynced = await store.open();
+    const daemons = await startDaemons(setup, { ...setup, programs, store, pids, files });
+    const engine: BuildEngine = {
+      ...daemons,
+      store,
+      pool,
+      untagged: new UntaggedResults(new SystemClock(), () => events.onGarbage(engine)),
+      pruneAdvice: setup.pruneAdvice,
+      // A node that has restarted has another network namespace.
+      isUsable: () => daemons.isUsable() && nodePids(root, node.name)?.[1] === pids[1],
+      async stop() {
+        await daemons.stop();
+        await unlock();
+        const syncing = new Toolbox(stateDirectory).sync(store.directory).then(markSynced);
+        await syncing.catch((err: unknown) => logger.warn({ cause: errorMessage(err) }, 'cannot sync the cache'));
+      },
+    };
+    return engine;
+  } catch (err) {
+    await unlock();
+    throw err;
+  }
 }

@@ -1,26 +1,25 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { request as httpRequest } from 'node:http';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
 import { must } from '../../../base/assert.ts';
-import { syncDirectory } from '../../../base/files/replace-file.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { responseTo } from '../../../base/http/client-response.ts';
 import { atimeOptions } from '../../host/atime-options.ts';
 import { poll } from '../../host/poll.ts';
 import { Toolbox } from '../../host/toolbox.ts';
-import { contentStore } from '../../images/store/cluster-images.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import { builderSockets } from '../socket-paths.ts';
+import type { EngineStore } from '../store/engine-store.ts';
 import { pathInToolbox, sendFiles, type BuilderFiles } from '../toolbox-files.ts';
-import { engineContainerdRoot } from './engine-blobs.ts';
 
 export interface EngineLaunch {
   readonly stateDirectory: string;
   readonly deployDirectory: string;
   readonly programs: string;
+  readonly store: EngineStore;
   /** A short path of the directory of the sockets. */
   readonly sockets: string;
   /** The PID 1 of the cluster's sandbox, and that of the node whose network RUN steps use. */
@@ -33,13 +32,13 @@ export interface EngineProcess {
   /** A process in the engine's network namespace. */
   readonly pid: number;
   isRunning(): boolean;
-  /** Resolves when all processes have ended, and their files are on the disk. */
+  /** Resolves when all processes have ended. */
   stop(): Promise<void>;
 }
 
 const startMsMax = 120_000;
 
-function engineCommand({ deployDirectory, programs, pids }: EngineLaunch, cache: BuildCache): readonly string[] {
+function engineCommand({ deployDirectory, programs, store, pids }: EngineLaunch, cache: BuildCache): readonly string[] {
   const namespaces = ['--pid', '--ipc', '--uts', '--cgroup', '--mount', '--propagation=slave'];
   const mountOptions = (type: 'proc' | 'sysfs'): string => `nosuid,nodev,noexec,${atimeOptions(type)}`;
   return [
@@ -50,7 +49,7 @@ function engineCommand({ deployDirectory, programs, pids }: EngineLaunch, cache:
     ...['env', `PROC_OPTIONS=${mountOptions('proc')}`, `SYSFS_OPTIONS=ro,${mountOptions('sysfs')}`],
     ...['bash', pathInToolbox(path.join(deployDirectory, 'images/build-engine.sh'))],
     `/proc/${pids.join('/root/proc/')}/ns/net`,
-    ...[programs, cache.pathOf(cacheParts.engine), cache.pathOf(cacheParts.sockets)].map(pathInToolbox),
+    ...[programs, store.data, cache.pathOf(cacheParts.sockets)].map(pathInToolbox),
   ];
 }
 
@@ -65,9 +64,6 @@ export async function startEngineProcess(launch: EngineLaunch): Promise<EnginePr
   const { stateDirectory, sockets, files } = launch;
   const cache = new BuildCache(stateDirectory);
   const toolbox = new Toolbox(stateDirectory);
-  await writeFile(cache.pathOf(cacheParts.unsynced), '');
-  await syncDirectory(cache.directory);
-  await mkdir(path.join(engineContainerdRoot(cache), contentStore), { recursive: true });
   for (const name of [builderSockets.containerd, builderSockets.dockerd]) {
     // The daemons of a service that was killed may still be stopping.
     await poll(async () => !(await canConnect({ path: path.join(sockets, name) })), startMsMax, 50);
@@ -83,8 +79,6 @@ export async function startEngineProcess(launch: EngineLaunch): Promise<EnginePr
   const stop = async (): Promise<void> => {
     child.stdin?.destroy();
     await exit;
-    await toolbox.sync(cache.directory);
-    await cache.markSynced();
   };
 
   const dockerd = path.join(sockets, builderSockets.dockerd);

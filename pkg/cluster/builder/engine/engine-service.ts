@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, rm } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import path from 'node:path';
 import { finished } from 'node:stream/promises';
 import { SystemClock } from '../../../base/clock.ts';
@@ -18,7 +18,7 @@ import { cacheOf, sandboxOf } from '../../state/layout.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import { requireSandbox } from '../build-target.ts';
 import { adaptDockerfile } from '../dockerfile/adapt-dockerfile.ts';
-import { serviceRoutes } from '../engine-client.ts';
+import { serviceRoutes, storeHeader } from '../engine-client.ts';
 import { builderSockets, withShortPath } from '../socket-paths.ts';
 import { startBuildEngine, type BuildEngine, type EngineCluster, type EngineSetup } from './build-engine.ts';
 import { withUplinkSocket } from './cluster-uplink.ts';
@@ -27,25 +27,48 @@ import { OnDemand } from './on-demand.ts';
 import { trimCache } from './trim-cache.ts';
 
 const idleMs = 5 * 60_000;
+/** A client sends several requests for one command, and the engine keeps its store between them. */
+const requestGapMsMax = 3_000;
 
 class EngineService {
   readonly #setup: EngineSetup;
   readonly #cache: BuildCache;
   readonly #engine: OnDemand<BuildEngine>;
   readonly #api: DockerApiOptions;
+  #server: Server | undefined;
   #leases = 0;
+  #lastRequestMs = -Infinity;
   #trimming: Promise<unknown> = Promise.resolve();
   constructor(setup: EngineSetup, onIdle: () => void) {
     this.#setup = setup;
     this.#cache = new BuildCache(setup.stateDirectory);
     const trim = (engine: BuildEngine): void => void this.#trim(engine, this.#cache.record.dockerEnv?.cacheBytesMax);
-    const start = (): Promise<BuildEngine> => startBuildEngine(setup, { onGarbage: trim });
+    const start = (): Promise<BuildEngine> =>
+      startBuildEngine(setup, { onGarbage: trim, onStoreWanted: () => this.#handOverStore() });
     this.#engine = new OnDemand({ start, clock: new SystemClock(), idleMs, onIdle });
     this.#api = {
-      useEngine: (work) => this.#engine.use(work),
+      useEngine: (work) =>
+        this.#engine.use((engine) =>
+          work(engine).finally(() => {
+            this.#lastRequestMs = performance.now();
+          }),
+        ),
       editDockerfile: (text) => adaptDockerfile(text, { isOffline: setup.config.network.offline }),
       afterChange: trim,
     };
+  }
+
+  #handOverStore(): void {
+    if (performance.now() - this.#lastRequestMs > requestGapMsMax) {
+      void this.#trimming.then(() => this.#engine.stopUnlessUsed());
+    }
+  }
+
+  /** Resolves when the store is on the disk, so that it survives a reboot. */
+  stop(): Promise<void> {
+    // The next service can start meanwhile.
+    this.#server?.close();
+    return this.#engine.stop();
   }
 
   /** Returns false if the cluster has a service already. */
@@ -69,6 +92,7 @@ class EngineService {
       }
       await rm(socket, { force: true });
       await listen(server, { path: socket });
+      this.#server = server;
       await chmod(socket, 0o600);
       return true;
     });
@@ -93,7 +117,7 @@ class EngineService {
         await this.#trimming;
         // BuildKit then finds the blobs of the cluster's base images, and does not copy them.
         await engine.names.followCluster();
-        response.flushHeaders();
+        response.setHeader(storeHeader, encodeURIComponent(engine.store.directory)).flushHeaders();
         await released;
       } finally {
         this.#leases--;
@@ -126,7 +150,7 @@ async function waitForSandboxExit(stateDirectory: string, pid: number): Promise<
 
 /**
  * Resolves when the cluster has stopped, or when the engine is idle and no shell may need its socket. The process must
- * then exit, which ends the engine.
+ * then exit.
  */
 export async function runEngineService(cluster: EngineCluster, signal: AbortSignal): Promise<void> {
   const { stateDirectory, env, logger } = cluster;
@@ -139,12 +163,14 @@ export async function runEngineService(cluster: EngineCluster, signal: AbortSign
     }
   };
   const serve = async (sockets: string, uplinkSocket: string): Promise<void> => {
-    if (await new EngineService({ ...cluster, config, sockets, uplinkSocket }, onIdle).listen()) {
+    const service = new EngineService({ ...cluster, config, sockets, uplinkSocket }, onIdle);
+    if (await service.listen()) {
       await Promise.race([
         waitForSandboxExit(stateDirectory, pid),
         aborted(unneeded.signal),
         logRotation(cache.pathOf(cacheParts.log), new SystemClock(), logger).run(signal),
       ]);
+      await service.stop();
     }
   };
   await withUplinkSocket(pid, { root: sandboxOf(stateDirectory), config, env }, (uplinkSocket) =>

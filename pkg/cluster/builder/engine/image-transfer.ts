@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import path from 'node:path';
 import { ContainerdClient } from '../../images/containerd/client.ts';
 import { linkBlobs } from '../../images/containerd/link-blobs.ts';
 import { targetOfImage, type BlobStores, type StoredImage } from '../../images/oci/blob-stores.ts';
@@ -7,20 +6,16 @@ import { namedRow } from '../../images/oci/image-archives.ts';
 import { fullImageName, imageName, isPulledImage, topDigest, type LayoutImage } from '../../images/oci/layout-index.ts';
 import { downloadBlob } from '../../images/outbound/registry-blob.ts';
 import type { RegistryAccess } from '../../images/outbound/registry-requests.ts';
-import {
-  allImages,
-  clusterBlobStores,
-  contentStore,
-  imagePlaces,
-  userImages,
-} from '../../images/store/cluster-images.ts';
+import { allImages, clusterBlobStores, imagePlaces, userImages } from '../../images/store/cluster-images.ts';
 import { BuildCache, type ImageDigests } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
-import { engineBlobs, engineContainerdRoot, loadEngineImages, type EngineImage } from './engine-blobs.ts';
+import type { EngineStore } from '../store/engine-store.ts';
+import { engineBlobs, loadEngineImages, type EngineImage } from './engine-blobs.ts';
 import type { ImageTransfer, ResolvedImage } from './engine-names.ts';
 
 export interface TransferSetup {
   readonly stateDirectory: string;
+  readonly store: EngineStore;
   /** That of the engine's containerd. */
   readonly socket: string;
   readonly registries: RegistryAccess;
@@ -35,11 +30,9 @@ export const danglingName = (digest: string): string => `moby-dangling@${digest}
 /** Moves images between the engine's containerd and the cluster's files. Blobs go to the engine as hard links. */
 export class ContainerdImageTransfer implements ImageTransfer {
   readonly #setup: TransferSetup;
-  readonly #cache: BuildCache;
   readonly #client: ContainerdClient;
   constructor(setup: TransferSetup) {
     this.#setup = setup;
-    this.#cache = new BuildCache(setup.stateDirectory);
     this.#client = new ContainerdClient(setup.socket);
   }
 
@@ -83,17 +76,16 @@ export class ContainerdImageTransfer implements ImageTransfer {
   }
 
   #linkBlobs(client: ContainerdClient, image: StoredImage, stores: BlobStores): Promise<void> {
-    return linkBlobs({ client, directory: engineContainerdRoot(this.#cache) }, image, stores, {
+    return linkBlobs({ client, directory: this.#setup.store.containerdRoot }, image, stores, {
       keepsSnapshots: false,
     });
   }
 
   /** containerd does not pull a layer that it has unpacked already, even if that came with another compression. */
   #addMissingLayers(client: ContainerdClient, { name, digest, origin, login }: ResolvedImage): Promise<StoredImage> {
-    const { stateDirectory, registries } = this.#setup;
-    return this.#cache.withDirectory(async (downloads) => {
-      const ofEngine = path.join(engineContainerdRoot(this.#cache), contentStore);
-      const stores = clusterBlobStores(imagePlaces(stateDirectory), ofEngine, downloads);
+    const { stateDirectory, store, registries } = this.#setup;
+    return new BuildCache(stateDirectory).withDirectory(async (downloads) => {
+      const stores = clusterBlobStores(imagePlaces(stateDirectory), store.blobs, downloads);
       const storedImage = (): StoredImage | undefined => stores.image(namedRow(name, { digest }));
       for (const blob of origin === 'pulled' ? stores.blobsBelow({ digest }) : []) {
         if (stores.find(blob) === undefined && storedImage() === undefined) {
@@ -117,19 +109,20 @@ export class ContainerdImageTransfer implements ImageTransfer {
   }
 
   copyToCluster(images: readonly ResolvedImage[]): Promise<ImageDigests> {
+    const { stateDirectory, store, load } = this.#setup;
     return this.#withLease(async (client) => {
       const complete: EngineImage[] = [];
       for (const image of images) {
         const { name, digest } = image;
         // A concurrent request may move the name.
         await client.keep('content', digest);
-        const stored = engineBlobs(this.#cache).image(namedRow(name, { digest }));
+        const stored = engineBlobs(store).image(namedRow(name, { digest }));
         complete.push({
           ...(stored ?? (await this.#addMissingLayers(client, image))),
           isPulled: this.#isPulled(image),
         });
       }
-      const loaded = await loadEngineImages(this.#setup.stateDirectory, complete, this.#setup.load);
+      const loaded = await loadEngineImages(stateDirectory, store, complete, load);
       return Object.fromEntries(loaded.map(({ name, digest }) => [name, digest]));
     });
   }

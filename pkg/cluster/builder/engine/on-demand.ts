@@ -63,8 +63,12 @@ export class OnDemand<Resource extends Stoppable> {
     if (this.#users > 0) {
       return false;
     }
+    await this.stop();
+    return true;
+  }
+
+  async stop(): Promise<void> {
     this.#current = this.#current.then((resource) => resource?.stop()).then(() => undefined);
     await this.#current;
-    return true;
   }
 }

@@ -33,6 +33,7 @@ async function start(offline: boolean): Promise<void> {
     network: { offline, mirrors: [] },
     openPort,
     frontend,
+    layers: { find: jest.fn() },
     resolveHiddenTag: jest.fn(),
   });
   await gateway.start();

@@ -10,8 +10,9 @@ import { isDigest } from '../../images/oci/oci.ts';
 import type { RegistryLogin } from '../../images/outbound/host-credentials.ts';
 import { hostnameOf, isLoopback, portOf } from '../../images/outbound/host-proxy.ts';
 import { mirrorApi, registryApi } from '../../images/outbound/hosts-files.ts';
-import { keyHeader, redirectToNextHost } from '../../images/registry/layout-registry.ts';
-import { RegistryError, registryListener } from '../../images/registry/registry-api.ts';
+import type { LayerCache } from '../../images/registry/layer-cache.ts';
+import { keyHeader, parseContentRequest, redirectToNextHost } from '../../images/registry/layout-registry.ts';
+import { RegistryError, registryListener, sendContent, type Content } from '../../images/registry/registry-api.ts';
 import { frontendRegistry } from '../dockerfile/adapt-dockerfile.ts';
 import type { FrontendServer } from '../frontend/frontend-server.ts';
 
@@ -26,6 +27,7 @@ export interface GatewayOptions {
   /** Listens in the engine's network namespace. */
   readonly openPort: (address: string, port: number) => Promise<Server>;
   readonly frontend: Pick<FrontendServer, 'serveImage'>;
+  readonly layers: Pick<LayerCache, 'find'>;
   /** If a loaded image has this name, returns what the registry has under it. */
   readonly resolveHiddenTag: (name: string, login: RegistryLogin | undefined) => Promise<string | undefined>;
 }
@@ -134,10 +136,25 @@ export class RegistryGateway {
       : await this.#askClusterRegistry(request);
     if (upstream !== undefined) {
       response.writeHead(upstream.statusCode ?? 502, upstream.statusMessage, upstream.headers);
-      await pipeline(upstream, response);
+      return pipeline(upstream, response);
+    }
+    const cached = await this.#cachedBlob(request);
+    if (cached !== undefined) {
+      await sendContent(request, response, cached);
     } else if (!this.#reachesNextHost(request) || !redirectToNextHost(request, response, this.#options.network)) {
       throw new RegistryError(404, 'MANIFEST_UNKNOWN', 'not found');
     }
+  }
+
+  /** As for a node, the registry itself resolves the name, and so authorizes the pull. */
+  async #cachedBlob(request: IncomingMessage): Promise<Content | undefined> {
+    const wanted = parseContentRequest(request);
+    if (request.method !== 'GET' || wanted?.registry === undefined || !isDigest(wanted.reference)) {
+      return undefined;
+    }
+    return this.#reachesNextHost(request)
+      ? this.#options.layers.find({ ...wanted, registry: wanted.registry })
+      : undefined;
   }
 
   /** Unlike a node, the engine of an offline cluster reaches only mirrors, and no registry that runs in the cluster. */

@@ -96,7 +96,7 @@ export async function trimCache(cache: BuildCache, engine: BuildEngine, bytesMax
   try {
     await removeLeftovers(engine.socket, client);
     const steps = await listEntries(engine.socket);
-    const images = await listImageEntries(client, engineBlobs(cache), engine.untagged.digests);
+    const images = await listImageEntries(client, engineBlobs(engine.store), engine.untagged.digests);
     const droppedIds = new Set(entriesToDrop([...steps, ...images], bytesMax - uploadedBytes));
     const isDropped = ({ id }: CacheEntry): boolean => droppedIds.has(id);
     if (images.some(isDropped)) {
@@ -108,6 +108,12 @@ export async function trimCache(cache: BuildCache, engine: BuildEngine, bytesMax
       await client.releaseLease({ sync: true });
     }
     await dropSteps(engine.socket, steps.filter(isDropped));
+    const remaining = new Map(
+      [...steps, ...images].filter((entry) => !isDropped(entry)).map(({ id, bytes }) => [id, bytes]),
+    );
+    const storeBytes = [...remaining.values()].reduce((sum, bytes) => sum + bytes, 0);
+    await engine.store.recordBytes(storeBytes);
+    await engine.pool.trimOthers(engine.store, bytesMax - uploadedBytes - storeBytes);
   } finally {
     client.close();
   }

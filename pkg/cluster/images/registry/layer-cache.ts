@@ -86,6 +86,12 @@ export class LayerCache {
     return { file, digest: blob.reference };
   }
 
+  /** Returns a blob that a node has pulled, for a client whose own downloads the cache does not collect. */
+  async find(blob: Blob): Promise<Content | undefined> {
+    const file = this.#file(blob);
+    return existsSync(file) && (await hasDigest(file, blob.reference)) ? { file, digest: blob.reference } : undefined;
+  }
+
   async #await({ store, done }: Download, { reference }: Blob): Promise<void> {
     const startedMs = performance.now();
     let [bytes, changedMs] = [undefined as number | undefined, startedMs];

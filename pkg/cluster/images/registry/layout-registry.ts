@@ -47,7 +47,7 @@ export interface NodeImagesOptions {
  * Parses a request. containerd names the registry in `ns`. Docker cannot, so cri-docker prefixes the repository with
  * it, and writes a colon as __.
  */
-function parseRequest({ method, url = '/' }: IncomingMessage): ContentRequest | undefined {
+export function parseContentRequest({ method, url = '/' }: IncomingMessage): ContentRequest | undefined {
   const { pathname, searchParams } = new URL(url, 'http://registry');
   const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(\w[\w.:-]*)$/.exec(pathname) ?? [];
   if ((kind !== 'manifests' && kind !== 'blobs') || (method !== 'GET' && method !== 'HEAD')) return undefined;
@@ -143,7 +143,7 @@ export class NodeImages {
       response.end('{}');
       return;
     }
-    const [wanted, isNode] = [parseRequest(request), this.isNode(request)];
+    const [wanted, isNode] = [parseContentRequest(request), this.isNode(request)];
     if (wanted === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
     const content = await this.#find(wanted, isNode);
     if (content !== undefined) return sendContent(request, response, content);
