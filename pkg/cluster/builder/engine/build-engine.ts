@@ -23,6 +23,7 @@ import { BuildCache, cacheParts, formerEngineParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
 import { writeDockerCommand } from '../docker-command.ts';
+import { adaptDockerfile } from '../dockerfile/adapt-dockerfile.ts';
 import { FrontendServer } from '../frontend/frontend-server.ts';
 import { prepareBuilder } from '../install-buildkit.ts';
 import { builderSockets } from '../socket-paths.ts';
@@ -59,7 +60,7 @@ export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice
   readonly pool: StorePool;
   readonly untagged: UntaggedResults;
   readonly names: EngineNames;
-  readonly gateway: Pick<RegistryGateway, 'admitRegistry' | 'preferRegistry'>;
+  readonly gateway: Pick<RegistryGateway, 'admitRegistry' | 'admitRegistriesOf' | 'preferRegistry'>;
 }
 
 export interface EngineEvents {
@@ -93,7 +94,7 @@ async function openPortBeside(stateDirectory: string, pid: number, address: stri
 }
 
 function createFrontend(
-  { stateDirectory, sockets, logger }: EngineSetup,
+  { stateDirectory, config, sockets, logger }: EngineSetup,
   { pids, store }: EngineLaunch,
 ): FrontendServer {
   return new FrontendServer({
@@ -101,6 +102,7 @@ function createFrontend(
     sockets,
     busybox: path.join(currentRootfs(cacheOf(stateDirectory)), 'usr/bin/busybox'),
     openPort: () => openPortBeside(stateDirectory, must(hostPidOfNode(pids), 'the node is running'), '127.0.0.1', 0),
+    editDockerfile: (text) => adaptDockerfile(text, { isOffline: config.network.offline }),
     logger,
   });
 }

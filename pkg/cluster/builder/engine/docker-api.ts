@@ -4,13 +4,15 @@ import type { IncomingHttpHeaders } from 'node:http2';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { readTextResponse } from '../../../base/http/client-response.ts';
+import { parseJsonObject, textOrEmpty } from '../../../base/json.ts';
+import { buildCallHooks } from './build-calls.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { forwardToDockerd, requestUrl, routeName } from './dockerd-requests.ts';
 import { editTransferredFiles } from './file-transfer.ts';
 import { relayGrpc, type CallHooks } from './grpc-relay.ts';
 import { withoutLongHeaders } from './long-headers.ts';
 import { namingAction, serveNamingRequest } from './naming-request.ts';
-import { solveHooks, statusHooks } from './solve-call.ts';
 
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
@@ -20,8 +22,8 @@ export interface DockerApiOptions {
 }
 
 const removalRoute = /^(DELETE \/images\/.+|POST \/images\/prune)$/;
-const solveMethod = '/moby.buildkit.v1.Control/Solve';
-const statusMethod = '/moby.buildkit.v1.Control/Status';
+const registryRoute = /^(?:POST \/images|GET \/distribution)\/([^/]+)\/.+\/(?:push|json)$/;
+const loginBytesMax = 2 ** 20;
 const noContainersMessage =
   'the engine of "coxswain docker-env" only builds images; use "kubectl run", or see "coxswain docker-env --unset"';
 
@@ -39,11 +41,12 @@ export function sendDockerError(response: ServerResponse, status: number, messag
 }
 
 async function relayRequest(engine: BuildEngine, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const [, registry] = /^POST \/images\/([^/]+)\/.+\/push$/.exec(routeName(request)) ?? [];
-  if (registry !== undefined) {
-    await engine.gateway.admitRegistry(registry);
-  }
-  const upstream = await forwardToDockerd(engine.socket, request, response);
+  const route = routeName(request);
+  const login = route === 'POST /auth' ? (await readTextResponse(request, loginBytesMax)).text : undefined;
+  const loginServer = textOrEmpty(parseJsonObject(login ?? '')?.['serveraddress']).replace(/^https?:\/\/|\/.*/g, '');
+  const [, registry = loginServer] = registryRoute.exec(route) ?? [];
+  await engine.gateway.admitRegistry(registry);
+  const upstream = await forwardToDockerd(engine.socket, request, response, login);
   response.writeHead(upstream.statusCode ?? 502, upstream.headers).flushHeaders();
   await pipeline(upstream, response);
 }
@@ -117,13 +120,7 @@ export async function serveDockerUpgrade(
     return;
   }
   await options.useEngine(async (engine) => {
-    const hooksFor = (headers: IncomingHttpHeaders): CallHooks => {
-      if (headers[':path'] === solveMethod) {
-        return solveHooks(engine, () => options.afterChange(engine));
-      }
-      if (headers[':path'] === statusMethod) {
-        return statusHooks(engine);
-      }
+    const sessionHooks = (headers: IncomingHttpHeaders): CallHooks => {
       const isDockerfile = headers['dir-name'] === 'dockerfile';
       return isDockerfile ? { responseFilter: editTransferredFiles(options.editDockerfile) } : {};
     };
@@ -139,10 +136,12 @@ export async function serveDockerUpgrade(
       return;
     }
     client.write('HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: h2c\r\n\r\n');
-    await (route === 'POST /grpc' ? relayGrpc(client, daemon, hooksFor) : relayGrpc(daemon, client, hooksFor));
-    // BuildKit keeps the steps of a build in use for a moment after its call.
-    if (route === 'POST /grpc') {
-      options.afterChange(engine);
+    if (route === 'POST /session') {
+      return relayGrpc(daemon, client, sessionHooks);
     }
+    const afterChange = (): void => options.afterChange(engine);
+    await relayGrpc(client, daemon, buildCallHooks(engine, afterChange));
+    // BuildKit keeps the steps of a build in use for a moment after its call.
+    afterChange();
   });
 }

@@ -4,6 +4,8 @@ import type { Duplex, Transform } from 'node:stream';
 import { attempt, errorMessage } from '../../../base/errors.ts';
 
 export interface CallHooks {
+  /** The messages of the request wait for this. */
+  readonly ready?: Promise<unknown>;
   /** Changes the messages of the request. */
   readonly requestFilter?: Transform;
   /** Changes the messages of the response. */
@@ -59,7 +61,8 @@ function relayCall(call: ServerHttp2Stream, upstream: ClientHttp2Stream, hooks: 
   };
   call.on('close', () => upstream.close(constants.NGHTTP2_CANCEL)).on('wantTrailers', () => void finish());
   call.on('close', () => hooks.onClose?.());
-  (hooks.requestFilter ? call.pipe(hooks.requestFilter).on('error', cancel) : call).pipe(upstream);
+  const request = hooks.requestFilter ? call.pipe(hooks.requestFilter).on('error', cancel) : call;
+  Promise.resolve(hooks.ready).then(() => request.pipe(upstream), cancel);
   upstream.on('trailers', (headers: IncomingHttpHeaders) => {
     trailers = headers;
   });

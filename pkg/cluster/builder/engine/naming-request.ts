@@ -7,7 +7,14 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { RegistryLogin } from '../../images/outbound/host-credentials.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { forwardToDockerd, requestUrl, routeName } from './dockerd-requests.ts';
-import { ProducedImages, requestedName, type NamingAction, type ProducedImage } from './produced-images.ts';
+import {
+  ProducedImages,
+  pushedNames,
+  requestedExporter,
+  requestedName,
+  type NamingAction,
+  type ProducedImage,
+} from './produced-images.ts';
 
 export function namingAction(request: IncomingMessage): NamingAction | undefined {
   const route = routeName(request);
@@ -65,6 +72,7 @@ export async function serveNamingRequest(
   const produced = new ProducedImages(action, query);
   const advice = produced.hasStepOutput ? engine.pruneAdvice() : undefined;
   const login = clientLogin(request);
+  await engine.gateway.admitRegistriesOf(pushedNames(requestedExporter(query)));
   const pulledName = action === 'pull' ? requestedName(query, 'fromImage') : undefined;
   const endPull = pulledName === undefined ? undefined : await engine.gateway.preferRegistry(pulledName, login);
   // The classic builder also names the base images that it pulls.

@@ -36,6 +36,12 @@ export function exportedNames({ type, attributes }: Exporter): readonly string[]
   return isStored ? fullNames(attributes['name']?.split(',') ?? []) : [];
 }
 
+/** Returns the names that an exporter of an image, or of a build cache, pushes. */
+export function pushedNames({ type, attributes }: Exporter): readonly string[] {
+  const pushes = type === 'registry' || (attributes['push'] ?? 'false') !== 'false';
+  return pushes ? fullNames((attributes['ref'] ?? attributes['name'] ?? '').split(',')) : [];
+}
+
 /** Returns the exporter of a request to /build. */
 export function requestedExporter(query: URLSearchParams): Exporter {
   const outputs = query.get('version') === '2' ? query.get('outputs') : null;

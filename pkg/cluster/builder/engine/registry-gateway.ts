@@ -72,6 +72,11 @@ export class RegistryGateway {
     }
   }
 
+  /** Admits the registries of images that a build will push. */
+  async admitRegistriesOf(names: readonly string[]): Promise<void> {
+    await Promise.all(names.map((name) => this.admitRegistry(name.replace(/\/.*/, ''))));
+  }
+
   /**
    * Lets `docker pull` replace a loaded image with the registry's, until the result is called. Returns undefined unless
    * both exist.

@@ -23,6 +23,7 @@ export interface FrontendSetup {
   readonly busybox: string;
   /** Listens on the loopback interface that steps have. */
   readonly openPort: () => Promise<Server>;
+  readonly editDockerfile: (text: string) => string;
   readonly logger: Logger;
 }
 
@@ -111,7 +112,8 @@ export class FrontendServer {
       const [key, environment] = (await readGreeting(client)).split(' ');
       if (key === this.#key && environment !== undefined) {
         const connection = await withoutLongHeaders(client, this.#setup.sockets);
-        await runFrontend(connection, frontendOptions(Buffer.from(environment, 'base64').toString()));
+        const options = frontendOptions(Buffer.from(environment, 'base64').toString());
+        await runFrontend(connection, options, this.#setup.editDockerfile);
       }
     } catch (err) {
       this.#setup.logger.warn({ cause: errorMessage(err) }, 'the frontend has lost its build');

@@ -50,9 +50,13 @@ export interface GraphReference {
 export interface FrontendResult {
   readonly reference: GraphReference | null;
   readonly platforms: { readonly references: Readonly<Record<string, GraphReference>> } | null;
+  readonly metadata: Readonly<Record<string, Uint8Array>>;
 }
 
 interface Messages {
+  readonly Input: { readonly digest: string };
+  readonly NamedGraph: { readonly name: string; readonly graph: Partial<BuildGraph> };
+  readonly NewFileOperation: { readonly file: { readonly actions: readonly object[] } };
   readonly Operation: CopyOperation;
   readonly Status: { readonly code: number; readonly message: string };
   readonly InputsRequest: object;
@@ -99,7 +103,12 @@ const fieldsByMessage = {
     secondaryInput: field(2, 'int32'),
     output: field(3, 'int32'),
     copy: field(4, 'Copy'),
+    newFile: field(5, 'NewFile'),
   },
+  NewFile: { path: field(1, 'string'), mode: field(2, 'int32'), data: field(3) },
+  NewFileOperation: { file: field(4, 'Actions') },
+  Input: { digest: field(1, 'string') },
+  NamedGraph: { name: field(1, 'string'), graph: field(2, 'Graph') },
   Actions: { actions: list(2, 'Action') },
   Constraints: { filter: list(1, 'string') },
   Operation: { inputs: list(1), file: field(4, 'Actions'), platform: field(10), constraints: field(11, 'Constraints') },
@@ -117,7 +126,7 @@ const fieldsByMessage = {
   Result: {
     reference: field(3, 'Reference'),
     platforms: field(4, 'References'),
-    metadata: list(10),
+    metadata: map(10, 'bytes'),
     attestations: list(12),
   },
   // These names are those of the JSON in the option cache-imports.

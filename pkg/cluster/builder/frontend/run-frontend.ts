@@ -7,11 +7,13 @@ import { must } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { frameMessage, messageHeaderBytes } from '../../../transport/grpc/message-reader.ts';
 import { buildKitSessionOptions } from '../engine/grpc-relay.ts';
+import { adaptArchiveBuild, isDockerfileInArchive, type CompileRequest } from './archive-context.ts';
 import { keepParents } from './keep-parents.ts';
 import { decodeFrontendMessage, encodeFrontendMessage } from './messages.ts';
 import type { FrontendMessage, FrontendResult, GraphReference } from './messages.ts';
 
 type FrontendOptions = Readonly<Record<string, string>>;
+type EditDockerfile = (text: string) => string;
 
 const unknownErrorCode = 2;
 
@@ -47,7 +49,11 @@ async function call<Method extends 'Inputs' | 'Solve' | 'Return'>(
 }
 
 /** No step runs yet: BuildKit evaluates only the graphs that the frontend returns. */
-async function compile(session: ClientHttp2Session, options: FrontendOptions): Promise<FrontendResult> {
+async function compile(
+  session: ClientHttp2Session,
+  options: FrontendOptions,
+  edit: EditDockerfile,
+): Promise<FrontendResult> {
   const cacheImports = JSON.parse(options['cache-imports'] ?? '[]') as readonly object[];
   const solve = async (request: Partial<FrontendMessage<'SolveRequest'>>): Promise<FrontendResult> =>
     (await call(session, 'Solve', { ...request, allowResultReturn: true, allowResultArrayRef: true })).result;
@@ -61,7 +67,12 @@ async function compile(session: ClientHttp2Session, options: FrontendOptions): P
 
   const { inputs } = await call(session, 'Inputs', {});
   // The options have `cmdline`, with which the built-in frontend ignores the `# syntax=` line.
-  const result = await solve({ frontend: 'dockerfile.v0', options, inputs });
+  const callBuiltIn = (request: CompileRequest): Promise<FrontendResult> =>
+    solve({ frontend: 'dockerfile.v0', ...request });
+  const request = { options, inputs };
+  const result = await callBuiltIn(
+    isDockerfileInArchive(options) ? await adaptArchiveBuild(request, callBuiltIn, edit) : request,
+  );
   if (result.platforms === null) {
     return { ...result, reference: result.reference && (await rewrite(result.reference)) };
   }
@@ -78,10 +89,10 @@ function errorStatus(err: unknown): Buffer {
 }
 
 /** Serves one build. `connection` is the standard input and output of the frontend's container. */
-export async function runFrontend(connection: Duplex, options: FrontendOptions): Promise<void> {
+export async function runFrontend(connection: Duplex, options: FrontendOptions, edit: EditDockerfile): Promise<void> {
   const session = connect('http://localhost', { ...buildKitSessionOptions, createConnection: () => connection });
   session.on('error', () => undefined);
-  const outcome = await compile(session, options).then(
+  const outcome = await compile(session, options, edit).then(
     (result) => ({ result }),
     (err: unknown) => ({ status: errorStatus(err) }),
   );

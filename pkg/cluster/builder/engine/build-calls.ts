@@ -1,17 +1,20 @@
 /** Follows the calls with which a client of BuildKit runs a build, and shows its progress. */
+import type { IncomingHttpHeaders } from 'node:http2';
 import { PassThrough } from 'node:stream';
 import protobuf from 'protobufjs/light.js';
 import { frameMessage } from '../../../transport/grpc/message-reader.ts';
 import { digestOf } from '../../images/oci/oci.ts';
+import { withFrontendForArchive } from '../frontend/archive-context.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { deliverImages } from './naming-request.ts';
 import type { CallHooks } from './grpc-relay.ts';
 import { messageFilter } from './message-filter.ts';
-import { exportedNames, type Exporter } from './produced-images.ts';
+import { exportedNames, pushedNames, type Exporter } from './produced-images.ts';
 
 /** Clients before BuildKit 0.13 have their only exporter in the request itself. */
 interface SolveRequest extends Exporter {
   readonly exporters: readonly Exporter[];
+  readonly cache: { readonly exporters: readonly Exporter[] } | null;
 }
 
 interface SolveResponse {
@@ -22,10 +25,12 @@ const map = (id: number): protobuf.IMapField => ({ id, type: 'string', keyType: 
 const schema = protobuf.Root.fromJSON({
   nested: {
     Exporter: { fields: { type: { id: 1, type: 'string' }, attributes: map(2) } },
+    Cache: { fields: { exporters: { id: 4, type: 'Exporter', rule: 'repeated' } } },
     Request: {
       fields: {
         type: { id: 3, type: 'string' },
         attributes: map(4),
+        cache: { id: 8, type: 'Cache' },
         exporters: { id: 13, type: 'Exporter', rule: 'repeated' },
       },
     },
@@ -44,7 +49,7 @@ const schema = protobuf.Root.fromJSON({
 });
 
 /** Returns the hooks with which a build succeeds only when all nodes have the images that it has named. */
-export function solveHooks(engine: BuildEngine, onEnd: () => void): CallHooks {
+function solveHooks(engine: BuildEngine, willPush: (names: readonly string[]) => void, onEnd: () => void): CallHooks {
   let exporters: readonly Exporter[] = [];
   let digest: string | undefined;
   let releaseNames: (() => void) | undefined;
@@ -52,6 +57,7 @@ export function solveHooks(engine: BuildEngine, onEnd: () => void): CallHooks {
     requestFilter: messageFilter((message) => {
       const request = schema.lookupType('Request').decode(message) as unknown as SolveRequest;
       exporters = request.exporters.length > 0 ? request.exporters : [request];
+      willPush([...exporters, ...(request.cache?.exporters ?? [])].flatMap(pushedNames));
       releaseNames ??= engine.names.claim(exporters.flatMap(exportedNames));
       return [message];
     }),
@@ -82,11 +88,35 @@ function finishedStep(name: string): Buffer {
 }
 
 /** Returns the hooks that show the advice to prune, if there is any, as the last step of a build. */
-export function statusHooks(engine: BuildEngine): CallHooks {
+function statusHooks(engine: BuildEngine): CallHooks {
   const advice = engine.pruneAdvice();
   return {
     responseFilter: new PassThrough({
       flush: (done) => void advice.then((text) => done(null, text && finishedStep(text))),
     }),
+  };
+}
+
+/** Returns the hooks for the calls of one client. `onEnd` is called after each of its builds. */
+export function buildCallHooks(engine: BuildEngine, onEnd: () => void): (headers: IncomingHttpHeaders) => CallHooks {
+  let admitted: Promise<unknown> = Promise.resolve();
+  const willPush = (names: readonly string[]): void => {
+    // The push itself reports that it cannot connect.
+    admitted = Promise.allSettled([admitted, engine.gateway.admitRegistriesOf(names)]);
+  };
+  return (headers) => {
+    switch (headers[':path'] ?? '') {
+      case '/moby.buildkit.v1.Control/Solve':
+        return solveHooks(engine, willPush, onEnd);
+      case '/moby.buildkit.v1.Control/Status':
+        return statusHooks(engine);
+      case '/moby.buildkit.v1.frontend.LLBBridge/Solve':
+        return { requestFilter: messageFilter((message) => [withFrontendForArchive(message)]) };
+      // The export follows this call. The build's first call cannot wait, because the others would time out.
+      case '/moby.buildkit.v1.frontend.LLBBridge/Return':
+        return { ready: admitted };
+      default:
+        return {};
+    }
   };
 }
