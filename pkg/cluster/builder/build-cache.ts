@@ -47,6 +47,8 @@ export const cacheParts = {
   programs: 'programs',
   /** The `docker` command for a host that has none. */
   bin: 'bin',
+  /** The commands that it runs. It also writes the directory `configs`. */
+  clients: 'libexec',
   /** Has the engine's store if the user's cache cannot. */
   stores: 'stores',
   sockets: 'sockets',

@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { shellQuote } from '../../base/shell/quote.ts';
@@ -6,28 +6,27 @@ import { currentRootfs } from '../host/rootfs.ts';
 import { cacheOf } from '../state/layout.ts';
 import { hasText } from '../state/stored-file.ts';
 import { BuildCache, cacheParts } from './build-cache.ts';
+import type { BuildTarget } from './build-target.ts';
 import { clientLoader } from './client-loader.ts';
 import { dockerClients } from './install-buildkit.ts';
 
-/**
- * Writes a `docker` script that runs Debian's client with the nodes' libraries. The client would look for Buildx only
- * in the system's and the user's directories, so the script runs that itself.
- */
-export async function writeDockerCommand(stateDirectory: string, programs: string): Promise<void> {
-  const loader = clientLoader(currentRootfs(cacheOf(stateDirectory)), programs);
-  const script = `#!/bin/sh
-programs=${shellQuote(path.resolve(programs))}
-program=${dockerClients.buildx}
-case "$1 $2" in
-  'build '*) ;;
-  'buildx '* | 'builder '* | 'image build') shift ;;
-  *) program=${dockerClients.docker} ;;
-esac
-exec ${loader.map(shellQuote).join(' ')} "$programs/$program" "$@"
-`;
-  const file = new BuildCache(stateDirectory).pathOf(cacheParts.bin, 'docker');
+async function writeScript(file: string, script: string): Promise<void> {
   if (!hasText(file, script)) {
     await mkdir(path.dirname(file), { recursive: true });
     await replaceFile(file, script, { mode: 0o755 });
   }
+}
+
+/** Writes a `docker` command that runs Debian's client and its Buildx plugin with the nodes' libraries. */
+export async function writeDockerCommand(target: BuildTarget, programs: string): Promise<void> {
+  const cache = new BuildCache(path.resolve(target.stateDirectory));
+  const loader = clientLoader(currentRootfs(cacheOf(target.stateDirectory)), programs);
+  for (const client of Object.values(dockerClients)) {
+    const file = cache.pathOf(cacheParts.clients, path.basename(client));
+    // A plugin reaches the engine by running the command that the client believes itself to be.
+    const command = [...loader, '--argv0', file, path.resolve(programs, client)];
+    await writeScript(file, `#!/bin/sh\nexec ${command.map(shellQuote).join(' ')} "$@"\n`);
+  }
+  const script = await readFile(path.join(target.deployDirectory, 'images/docker-client.sh'), 'utf8');
+  await writeScript(cache.pathOf(cacheParts.bin, 'docker'), script);
 }

@@ -21,7 +21,7 @@ export async function openDockerEndpoint(target: BuildTarget, cacheBytesMax: num
   const { stateDirectory, signal } = target;
   const { caFiles } = requireSandbox(stateDirectory).config.network;
   const cache = new BuildCache(path.resolve(stateDirectory));
-  await writeDockerCommand(stateDirectory, await prepareBuilder(cache, { ...target, caFiles }));
+  await writeDockerCommand(target, await prepareBuilder(cache, { ...target, caFiles }));
   await cache.locked(() => cache.updateRecord({ dockerEnv: { cacheBytesMax } }), signal);
   await startEngineService(target);
   const serviceSocket = cache.pathOf(cacheParts.sockets, builderSockets.service);

@@ -156,7 +156,7 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
 async function preparePrograms(setup: EngineSetup, cache: BuildCache): Promise<string> {
   const programs = await prepareBuilder(cache, { ...setup, caFiles: setup.config.network.caFiles });
   // The command may name another version of the programs, which no engine needs now.
-  await writeDockerCommand(setup.stateDirectory, programs);
+  await writeDockerCommand(setup, programs);
   const otherPrograms = cache.entries(cacheParts.programs).filter((name) => cache.pathOf(name) !== programs);
   await cache.remove([...otherPrograms, ...formerEngineParts]);
   return programs;
