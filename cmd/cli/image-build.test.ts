@@ -123,7 +123,7 @@ test.each([
   ['-t app --platform linux/amd64 --platform linux/arm64 .', /only one/],
   ['-t app --platform windows/amd64 .', /must be linux/],
   ['-t app --network mine .', /must be default, host or none/],
-  ['-t app --add-host db:host-gateway .', /host\.docker\.internal/],
+  ['-t app --add-host db:nowhere .', /must be HOST=IP/],
   ['-t app --secret src=token .', /must be id=ID/],
   ['-t app --secret id=missing .', /missing does not exist/],
   ['-t app --secret id=large .', /larger than 500 KiB/],

@@ -93,9 +93,8 @@ function hasNetwork(network = 'default'): boolean {
 
 function extraHostOf(text: string): string {
   const [, host, address = ''] = /^([\w.-]+)[=:]\[?(.*?)\]?$/.exec(text) ?? [];
-  if (isIP(address) === 0) {
-    const hint = address === 'host-gateway' ? '; RUN steps reach the host as host.docker.internal without it' : '';
-    throw new OptionError(`--add-host: must be HOST=IP, not "${text}"${hint}`);
+  if (isIP(address) === 0 && address !== 'host-gateway') {
+    throw new OptionError(`--add-host: must be HOST=IP, not "${text}"`);
   }
   return `${host}:${address}`;
 }

@@ -54,13 +54,21 @@ const dockerdSettings = {
   'userland-proxy': false,
 };
 
+/** Returns what `--add-host NAME:host-gateway` means: the address at which the node reaches the host. */
+function hostAddresses(hosts: string): readonly string[] {
+  return /^([\d.]+)\s.*\bhost\.docker\.internal\b/m.exec(hosts)?.slice(1) ?? [];
+}
+
 export function engineFiles(settings: EngineSettings): BuilderFiles {
   // As on a node, the cluster's registry comes first, then the mirrors, and then the image's registry. While the
   // cluster is offline, the proxy refuses the last.
   const registries = Object.entries(hostsFiles({ own: gatewayUrl, mirrors: settings.mirrors, offline: false }));
   return {
     ...Object.fromEntries(registries.map(([file, text]) => [`/etc/docker/certs.d/${file}`, text])),
-    '/etc/docker/daemon.json': JSON.stringify(dockerdSettings),
+    '/etc/docker/daemon.json': JSON.stringify({
+      ...dockerdSettings,
+      'host-gateway-ips': hostAddresses(settings.hosts),
+    }),
     '/etc/containerd/config.toml': stringify(containerdSettings),
     '/etc/environment': environment(),
     '/etc/passwd': 'root:x:0:0::/root:/bin/sh\n',
