@@ -21,17 +21,17 @@ test('the other directives still apply', () => {
 test('another frontend gets its file unchanged, unless the cluster is offline', () => {
   const text = '# syntax=example.test/frontend\nCOPY --parents a b';
   expect(adapt(text)).toBe(text);
-  expect(adapt(text, true)).toBe(`${syntax}\nCOPY ${marker}\ta\tb`);
+  expect(adapt(text, true)).toBe(`${syntax}\nCOPY ${marker}:2\ta\tb`);
 });
 
 test.each([
-  ['copy --parents=true --from=s */$A .', `${syntax}\ncopy --from=s ${marker}\t*/$A\t.`],
-  ['COPY --parents ["a b", "/o/"]', `${syntax}\nCOPY ${marker}\t[\t"a b"\t,\t"/o/"\t]`],
-  ['#!/bin/build\nCOPY --parents a .', `#!/bin/build\n${syntax}\nCOPY ${marker}\ta\t.`],
+  ['copy --parents=true --from=s */$A .', `${syntax}\ncopy --from=s ${marker}:1\t*/$A\t.`],
+  ['COPY --parents ["a b", "/o/"]', `${syntax}\nCOPY ${marker}:1\t[\t"a b"\t,\t"/o/"\t]`],
+  ['#!/bin/build\nCOPY --parents a .', `#!/bin/build\n${syntax}\nCOPY ${marker}:2\ta\t.`],
   ['COPY --parents=false a/b /o/', 'COPY a/b\t/o/'],
-  ['COPY --parents \\\r\n# why\r\n a .\r\nRUN b', `${syntax}\nCOPY ${marker}\ta\t.\n\n\nRUN b`],
-  ['RUN echo "<<A"\nCOPY --parents . .', `${syntax}\nRUN echo "<<A"\nCOPY ${marker}\t.\t.`],
-  ['RUN <<-"A"\n\tA\nCOPY --parents . .', `${syntax}\nRUN <<-"A"\n\tA\nCOPY ${marker}\t.\t.`],
+  ['COPY --parents \\\r\n# why\r\n a .\r\nRUN b', `${syntax}\nCOPY ${marker}:1\ta\t.\n\n\nRUN b`],
+  ['RUN echo "<<A"\nCOPY --parents . .', `${syntax}\nRUN echo "<<A"\nCOPY ${marker}:2\t.\t.`],
+  ['RUN <<-"A"\n\tA\nCOPY --parents . .', `${syntax}\nRUN <<-"A"\n\tA\nCOPY ${marker}:3\t.\t.`],
 ])('%j becomes %j', (text, adapted) => {
   expect(adapt(text)).toBe(adapted);
 });

@@ -1,6 +1,6 @@
 /** Adapts a Dockerfile to the frontend that is built into Debian's BuildKit. */
 import { markedCopy, parentsMarker, parseParentsCopy } from './copy-parents.ts';
-import { readInstructions } from './instructions.ts';
+import { readInstructions, type Instruction } from './instructions.ts';
 import { withoutParentsFlag } from './onbuild-parents.ts';
 
 /** The engine's service is the registry of Coxswain's frontend, which adds `COPY --parents` to the built-in one. */
@@ -33,12 +33,12 @@ function readDirectives(lines: readonly string[]): ReadonlyMap<string, Directive
 }
 
 /** Returns undefined if the instruction stays as it is. */
-function adaptInstruction(text: string, escape: string): string | undefined {
+function adaptInstruction({ text, start }: Instruction, escape: string): string | undefined {
   const copy = parseParentsCopy(text);
   if (copy?.keepsParents === true && /^ONBUILD/i.test(copy.command)) {
     return withoutParentsFlag(copy, escape)?.join('\n');
   }
-  return copy && markedCopy(copy);
+  return copy && markedCopy(copy, start + 1);
 }
 
 /** A Dockerfile for a frontend other than Docker's stays as it is, unless the cluster cannot pull that frontend. */
@@ -52,7 +52,7 @@ export function adaptDockerfile(text: string, { isOffline }: { readonly isOfflin
 
   const escape = directives.get('escape')?.value ?? '\\';
   for (const instruction of readInstructions(lines, escape)) {
-    const replacement = adaptInstruction(instruction.text, escape);
+    const replacement = adaptInstruction(instruction, escape);
     if (replacement !== undefined) {
       lines.fill('', instruction.start, instruction.end);
       lines[instruction.start] = replacement;

@@ -20,7 +20,7 @@ export const parentsMarker = 'coxswain:parents';
 /** The directories of a source that come before this are not kept. */
 export const pivot = '/./';
 
-const markerFlag = `--exclude=${parentsMarker}\t`;
+const markerFlag = new RegExp(`--exclude=${parentsMarker}:\\d+\t`);
 const parentsFlag = /^--parents(=true|=false)?$/i;
 
 /** Returns undefined for any instruction other than a COPY with that flag. */
@@ -45,10 +45,14 @@ export function parseParentsCopy(instruction: string): ParentsCopy | undefined {
   };
 }
 
-/** The name of the step is this text with its variables expanded. Tabs keep paths with spaces apart there. */
-export function markedCopy({ command, otherFlags, keepsParents, paths, isJson }: ParentsCopy): string {
+/**
+ * The name of the step is this text with its variables expanded. Tabs keep paths with spaces apart there. The number of
+ * the line keeps BuildKit from merging two copies that differ only in their pivots.
+ */
+export function markedCopy({ command, otherFlags, keepsParents, paths, isJson }: ParentsCopy, line: number): string {
   const pathsText = isJson ? `[\t${paths.join('\t,\t')}\t]` : paths.join('\t');
-  return [command, ...otherFlags, keepsParents ? markerFlag + pathsText : pathsText].join(' ');
+  const flag = `--exclude=${parentsMarker}:${line}\t`;
+  return [command, ...otherFlags, keepsParents ? flag + pathsText : pathsText].join(' ');
 }
 
 function markedPaths(stepName: string): readonly string[] | undefined {

@@ -7,11 +7,11 @@ import { decodeFrontendMessage, encodeFrontendMessage, type BuildGraph } from '.
 
 /** Returns a graph with a marked copy, and an operation that needs it. `src` is the normalized `source`. */
 function graphWithCopy(source: string, src: string): BuildGraph {
-  const copy = { src, dest: '/o/', allowWildcard: true, excludePatterns: ['*.md', parentsMarker] };
+  const copy = { src, dest: '/o/', allowWildcard: true, excludePatterns: ['*.md', `${parentsMarker}:1`] };
   const actions = [{ input: -1, secondaryInput: 0, output: 0, copy }];
   const operation = encodeFrontendMessage('Operation', { inputs: [Buffer.from('context')], file: { actions } });
   const digest = digestOf(operation);
-  const description = { 'llb.customname': `[1/1] COPY --exclude=${parentsMarker}\t${source}\t/o/` };
+  const description = { 'llb.customname': `[1/1] COPY --exclude=${parentsMarker}:1\t${source}\t/o/` };
   return {
     operations: [operation, Buffer.from(`after ${digest}`)],
     metadata: { [digest]: { description, progressGroup: null } },

@@ -12,7 +12,7 @@ const components = (file: string): readonly string[] => path.posix.join('/', fil
 
 /** The action's own path is normalized, so only `source` still shows where the directories to keep begin. */
 function copyWithParents(copy: CopyAction, source: string | undefined): CopyAction {
-  const excludePatterns = copy.excludePatterns?.filter((pattern) => pattern !== parentsMarker) ?? [];
+  const excludePatterns = copy.excludePatterns?.filter((pattern) => !pattern.startsWith(parentsMarker)) ?? [];
   // Heredocs come after all paths.
   if (source === undefined) {
     return { ...copy, excludePatterns };
