@@ -7,13 +7,19 @@ set -eu
 
 adapt_bundle() {
   # Only a step on Docker's default network has hooks. They would connect a new namespace to the engine's bridge.
-  spec=$(jq --compact-output --arg hosts "$1/hosts" '
-    (.mounts[] | select(.destination == "/etc/hosts" and (.source | test("/hosts[^/]*$"))).source) = $hosts
+  # Each step gets its own copies of two files, which it may change, as in release 2.3.0.
+  spec=$(jq --compact-output --arg bundle "$1" '
+    def is_generated: test("^/var/lib/docker/(buildkit/executor|containers/[^/]+)/[^/]+$");
+    def use_copy($name):
+      (.mounts[] | select(.destination == "/etc/" + $name and (.source | is_generated)))
+        |= (.source = $bundle + "/" + $name | .options -= ["ro"]);
+    use_copy("hosts") | use_copy("resolv.conf")
     | if .hooks.prestart then del(.hooks, (.linux.namespaces[] | select(.type == "network"))) else . end
     | del(.linux.resources, .linux.cgroupsPath, .process.oomScoreAdj)' "$1/config.json")
   hosts=$(jq --raw-output 'first(.mounts[] | select(.destination == "/etc/hosts").source)' "$1/config.json")
   cat "${hosts:-/dev/null}" /etc/node-hosts > "$1/hosts"
-  chmod 644 "$1/hosts"
+  cp /etc/resolv.conf "$1/resolv.conf"
+  chmod 644 "$1/hosts" "$1/resolv.conf"
   printf '%s\n' "$spec" | sed -f /etc/spec-edits.sed > "$1/config.json"
   # With one ID, /dev/pts cannot belong to the group "tty".
   { read -r _ _ count; read -r more || true; } < /proc/self/uid_map

@@ -20,6 +20,10 @@ const fixes: readonly (readonly [RegExp, string])[] = [
   ],
   [/error from sender/, 'make the file readable, or list it in .dockerignore'],
   [/unknown flag: -*parents/, 'move COPY --parents from the ONBUILD instruction to the Dockerfile that needs it'],
+  [
+    /invalid field '|unexpected key '/,
+    'remove that option from RUN --mount; instead of U, use uid= and gid= or a COPY --chown',
+  ],
   [/no space left on device/, 'free some disk space, for example with "coxswain prune"'],
   [/code = Unavailable|error reading from server/, 'the build engine has exited; check that the host has free memory'],
   [

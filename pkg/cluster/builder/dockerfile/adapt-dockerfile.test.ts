@@ -32,6 +32,7 @@ test.each([
   ['COPY --parents \\\r\n# why\r\n a .\r\nRUN b', `${syntax}\nCOPY ${marker}:1\ta\t.\n\n\nRUN b`],
   ['RUN echo "<<A"\nCOPY --parents . .', `${syntax}\nRUN echo "<<A"\nCOPY ${marker}:2\t.\t.`],
   ['RUN <<-"A"\n\tA\nCOPY --parents . .', `${syntax}\nRUN <<-"A"\n\tA\nCOPY ${marker}:3\t.\t.`],
+  ['RUN --mount=target=/a,z \\\n --mount=Z,target=/b <<A\nA', 'RUN --mount=target=/a \\\n --mount=target=/b <<A\nA'],
 ])('%j becomes %j', (text, adapted) => {
   expect(adapt(text)).toBe(adapted);
 });
@@ -50,6 +51,7 @@ test.each([
 
 test.each([
   'FROM a\n# syntax=docker/dockerfile:1',
+  'RUN podman run --mount=target=/a,z',
   'RUN mkdir --parents a',
   'RUN echo \\\nCOPY --parents a b',
   'COPY <<A <<B /o/\nA\nCOPY --parents a b\nB',

@@ -41,6 +41,18 @@ function adaptInstruction({ text, start }: Instruction, escape: string): string 
   return copy && markedCopy(copy, start + 1);
 }
 
+/** Release 2.3.0 accepted Buildah's options that relabel a mount for SELinux. Steps have no label, and need none. */
+function withoutRelabeling({ text, start, end }: Instruction, lines: readonly string[]): readonly string[] {
+  const [, flags = ''] = /^\s*(?:ONBUILD\s+)?RUN((?:\s+--\S+)+)/i.exec(text) ?? [];
+  let source = lines.slice(start, end).join('\n');
+  for (const mount of flags.match(/--mount=\S+/g) ?? []) {
+    const options = mount.slice('--mount='.length).split(',');
+    const supported = options.filter((option) => !/^(z|Z|relabel=\w+)$/.test(option));
+    source = source.replace(mount, () => `--mount=${supported.join(',')}`);
+  }
+  return source.split('\n');
+}
+
 /** A Dockerfile for a frontend other than Docker's stays as it is, unless the cluster cannot pull that frontend. */
 export function adaptDockerfile(text: string, { isOffline }: { readonly isOffline: boolean }): string {
   const lines = text.replace(byteOrderMark, '').split('\n');
@@ -52,10 +64,12 @@ export function adaptDockerfile(text: string, { isOffline }: { readonly isOfflin
 
   const escape = directives.get('escape')?.value ?? '\\';
   for (const instruction of readInstructions(lines, escape)) {
+    const { start, end } = instruction;
+    lines.splice(start, end - start, ...withoutRelabeling(instruction, lines));
     const replacement = adaptInstruction(instruction, escape);
     if (replacement !== undefined) {
-      lines.fill('', instruction.start, instruction.end);
-      lines[instruction.start] = replacement;
+      lines.fill('', start, end);
+      lines[start] = replacement;
     }
   }
 
