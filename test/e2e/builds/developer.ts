@@ -2,11 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { must } from '../../../pkg/base/assert.ts';
 import type { CommandOptions, CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { buildEntries } from '../../../pkg/cluster/host/rootfs.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { provideBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
-import { repository } from '../cluster/cluster.ts';
+import { eventually, repository } from '../cluster/cluster.ts';
 
 const simulate = path.join(repository, 'test/platforms/hosts/simulate.sh');
 
@@ -25,6 +26,7 @@ export class Developer {
   #pods = 0;
   /** Keeps the network namespace of a user who needs no download. */
   #network: ChildProcess | undefined;
+  readonly #registries: ChildProcess[] = [];
   /** `traits` are those of simulate.sh. */
   constructor(traits: string) {
     this.#traits = traits;
@@ -65,8 +67,24 @@ export class Developer {
     await mustRun('chown', ['-R', `--reference=${this.home}`, path.join(this.home, 'state')]);
   }
 
+  /** Starts a registry of the user's own, which no cluster knows. */
+  async startRegistry(port: number): Promise<void> {
+    const network = `--net=/proc/${must(this.#network?.pid, 'the user has a network namespace')}/ns/net`;
+    const command = [process.execPath, '--import=tsx', path.join(__dirname, 'host-registry.ts')];
+    this.#registries.push(spawn('nsenter', [network, ...command, `${this.home}/registry-${port}`, String(port)]));
+    const responds = async (): Promise<boolean> => (await this.run(['curl', `127.0.0.1:${port}/v2/`])).code === 0;
+    await eventually('the registry responds', responds, Boolean);
+  }
+
+  /** Like `withDocker`, but returns the script's output, and rejects if it fails. */
+  async shell(script: string, cluster = 'default'): Promise<string> {
+    const prefix = `export COXSWAIN_CLUSTER=${cluster}; eval "$(coxswain docker-env)"`;
+    return checkResult([script], await this.run(['sh', '-ec', `${prefix}; ${script}`]));
+  }
+
   async remove(): Promise<void> {
     await this.run(['coxswain', 'delete', '--all']);
+    this.#registries.forEach((registry) => registry.kill());
     this.#network?.kill();
     rmSync(this.home, { recursive: true, force: true });
   }

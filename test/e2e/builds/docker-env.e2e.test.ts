@@ -79,6 +79,35 @@ describe('a cluster of coxswain create', () => {
     await expect(shell('docker run app:dev')).rejects.toThrow(/only builds images/);
   });
 
+  test.each([
+    ['a global flag', 'docker --context default build -t route .'],
+    ['a named context', 'docker context create named; env -u DOCKER_HOST docker --context named build -t route .'],
+    ['an archive', 'tar -cz . | docker build -t route -'],
+    [
+      'the API',
+      `tar -c . | curl -f --unix-socket "\${DOCKER_HOST#unix://}" -X POST -T - 'docker/build?version=2&t=route'`,
+    ],
+  ])('a build through %s gives the same files', async (route, command) => {
+    const text = `${Dockerfile.replace('busybox', 'app:dev')}COPY Dockerfile /\n`;
+    await shell(`cd ${developer.project({ Dockerfile: text }, project(route))}; ${command}`);
+    expect(await developer.podOutput('route', 'cat /text/message /Dockerfile')).toBe(route + text);
+  });
+
+  test('a step can use host-gateway, two pivots, and what release 2.3.0 has accepted', async () => {
+    const text = `FROM busybox AS first
+COPY --parents a/./b/g /o/
+FROM busybox
+COPY --parents a/b/g /o/
+RUN --mount=from=first,target=/first,z ls /o/a/b/g /first/o/b/g
+RUN echo 127.0.0.1 added | tee -a /etc/hosts /etc/resolv.conf
+RUN ! grep added /etc/hosts /etc/resolv.conf
+RUN awk '/gateway|host.docker.internal/ { print $1 }' /etc/hosts | uniq -c | grep '^ *2 '`;
+    const context = developer.project({ Dockerfile: text, 'a/b/g': '' });
+    expect(await developer.withDocker(`docker build --add-host=gateway:host-gateway ${context}`)).toMatchObject({
+      code: 0,
+    });
+  });
+
   testWith(installed('tilt'))('an unchanged Tiltfile needs no registry', () => expectTiltToDeploy('by Tilt'));
 
   testWith(installed('ko'), installed('go'))('ko publishes to ko.local', async () => {
@@ -100,6 +129,12 @@ describe('a cluster of coxswain create', () => {
       docker build -t ${name} ${project('pushed')}; docker push ${name}`);
     const request = "fetch('http://127.0.0.1:5001/v2/pushed/manifests/1').then(({ status }) => console.log(status))";
     expect((await developer.run(['node', '-e', request])).stdout).toBe('200\n');
+  });
+
+  test("a login reaches a registry on the host, and goes into the user's own configuration", async () => {
+    await developer.startRegistry(5002);
+    await shell('coxswain stop --force; coxswain start --offline=false; docker login -u user -p secret localhost:5002');
+    expect(await shell('cat .docker/config.json')).toContain('localhost:5002');
   });
 });
 
