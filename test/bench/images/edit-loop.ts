@@ -12,6 +12,7 @@ import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { median } from '../../support/median.ts';
 import type { MeasuredCluster } from '../startup/measured-cluster.ts';
 import type { Figures } from '../startup/report.ts';
+import { megabytesWithCache } from './build-cache.ts';
 import { setResponse, writeNodeImage, writeNodeProject } from './node-app.ts';
 
 const settleMs = 3_000;
@@ -88,7 +89,7 @@ export async function measureEdits(cluster: MeasuredCluster, count: number): Pro
   writeNodeProject(context);
   writeFileSync(path.join(cluster.directory, 'web.yaml'), manifest);
   await writeNodeImage(base);
-  const emptyMegabytes = await cluster.diskSpace();
+  const emptyMegabytes = await megabytesWithCache(cluster);
   await cluster.run(['load', base]);
   const build = (text: string): Promise<Cost> => {
     setResponse(context, text);
@@ -115,7 +116,7 @@ export async function measureEdits(cluster: MeasuredCluster, count: number): Pro
     ...medianCosts('first build', [firstBuild]),
     ...medianCosts('rebuild', rebuilds),
     'from an edit to its response, s': median(responseSeconds),
-    'disk with the builder, MB': (await cluster.diskSpace()) - emptyMegabytes,
+    'disk with the builder, MB': (await megabytesWithCache(cluster)) - emptyMegabytes,
     ...(await measurePlainDocker(cluster, context, count)),
   };
 }

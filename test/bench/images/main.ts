@@ -1,8 +1,8 @@
 /**
  * Measures how long a load takes and how much disk space it needs, the first time and after a change of 1 MB. Needs
  * root. CHECKOUT names another built checkout, which is measured in turn with this one. So is kind's method, which
- * imports the whole archive on each node. With DOCKER_HOST, it also loads from that engine. The part `edit`
- * measures the builds of a Node.js application.
+ * imports the whole archive on each node. With DOCKER_HOST, it also loads from that engine. The parts `edit`, `cache`
+ * and `prune` measure the builds of a Node.js application.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -11,11 +11,12 @@ import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { median } from '../../support/median.ts';
 import { MeasuredCluster } from '../startup/measured-cluster.ts';
 import { print, printFigures, type Figures } from '../startup/report.ts';
+import { measurePrune, measureSecondCluster, storesDirectory } from './build-cache.ts';
 import { measureEdits } from './edit-loop.ts';
 import { appName, SampleApp } from './sample-app.ts';
 
 const { CHECKOUT, DOCKER_HOST, WORKERS = '2', IMAGE_MB = '400', REBUILDS = '50', BENCH_ROUNDS = '3' } = process.env;
-const parts = (process.env['ONLY'] ?? 'load,kind,rebuilds,edit').split(',');
+const parts = (process.env['ONLY'] ?? 'load,kind,rebuilds,edit,cache,prune').split(',');
 const nodes = ['m-k8s', ...Array.from({ length: Number(WORKERS) }, (_, index) => `w${index + 1}-k8s`)];
 const directory = mkdtempSync('/var/tmp/bench-images-');
 
@@ -39,13 +40,16 @@ async function secondsAfterChange(prepare: () => Promise<unknown>, load: () => P
 
 type Part = (cluster: MeasuredCluster) => Promise<Figures>;
 
-async function withCluster(checkout: string, measure: Part): Promise<Figures> {
+async function withCluster(checkout: string, measure: Part, flag = `--workers=${WORKERS}`): Promise<Figures> {
   const cluster = new MeasuredCluster(checkout, 'create', false);
   try {
     await cluster.warmCache();
-    (await cluster.create(['--offline', `--workers=${WORKERS}`])).close();
+    rmSync(storesDirectory(cluster), { recursive: true, force: true });
+    (await cluster.create(['--offline', flag])).close();
     // The cluster installs its last add-ons after the command has returned.
-    await cluster.run(['kubectl', 'wait', '--for=condition=Ready', 'pods', '--all', '-A', '--timeout=120s']);
+    if (flag !== '--quick') {
+      await cluster.run(['kubectl', 'wait', '--for=condition=Ready', 'pods', '--all', '-A', '--timeout=120s']);
+    }
     return await measure(cluster);
   } finally {
     await cluster.close();
@@ -137,14 +141,14 @@ async function main(): Promise<void> {
       app ??= SampleApp.create(directory, Number(IMAGE_MB), '.coxswain/cache/rootfs/usr/bin/busybox');
       return part(cluster, await app);
     };
-  const measure = async (title: string, checkout: string, part: Part): Promise<readonly Figures[]> => {
+  const measure = async (title: string, checkout: string, part: Part, flag?: string): Promise<readonly Figures[]> => {
     print(`Measuring ${title}`);
-    return [await withCluster(checkout, part)];
+    return [await withCluster(checkout, part, flag)];
   };
-  const compare = async (title: string, part: Part): Promise<void> => {
+  const compare = async (title: string, part: Part, flag?: string): Promise<void> => {
     const results = new Map<string, readonly Figures[]>();
     for (const checkout of ['.', ...(CHECKOUT === undefined ? [] : [CHECKOUT])]) {
-      results.set(checkout, await measure(`${title} of ${checkout}`, checkout, part));
+      results.set(checkout, await measure(`${title} of ${checkout}`, checkout, part, flag));
     }
     printFigures(results);
   };
@@ -159,6 +163,13 @@ async function main(): Promise<void> {
   }
   if (parts.includes('edit')) {
     await compare('the builds', (cluster) => measureEdits(cluster, Number(BENCH_ROUNDS)));
+  }
+  if (parts.includes('cache')) {
+    await compare('the build cache', measureSecondCluster, '--quick');
+  }
+  if (parts.includes('prune')) {
+    const count = Number(process.env['REBUILDS'] ?? 100);
+    printFigures(new Map([['.', await measure('a prune', '.', (cluster) => measurePrune(cluster, count))]]));
   }
 }
 
