@@ -60,3 +60,10 @@ test.each([
 ])('%j stays as it is', (text) => {
   expect(adapt(text)).toBe(text);
 });
+
+test.each(['latin1', 'utf8'] as const)(
+  'the error for a file in UTF-16 that was read as %s names the fix',
+  (encoding) => {
+    expect(adapt(Buffer.from('\uFEFFFROM a', 'utf16le').toString(encoding))).toContain('AS_UTF-8');
+  },
+);

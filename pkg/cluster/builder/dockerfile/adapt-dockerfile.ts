@@ -9,6 +9,8 @@ export const frontendImage = `${frontendRegistry}/dockerfile:parents`;
 
 /** In UTF-8, and as the bytes of that encoding. */
 const byteOrderMark = /^(\uFEFF|\xEF\xBB\xBF)/;
+/** As bytes, and as what decoding those as UTF-8 makes of them. */
+const utf16Mark = /^(\xFF\xFE|\xFE\xFF|\uFFFD\uFFFD)/;
 const directivePattern = /^[ \t]*#[ \t]*(syntax|escape|check)[ \t]*=[ \t]*(\S+)/i;
 /** Docker's own frontend, from any mirror. */
 const standardFrontend = /(^|\/)docker\/dockerfile(-upstream)?([:@]|$)/;
@@ -55,6 +57,10 @@ function withoutRelabeling({ text, start, end }: Instruction, lines: readonly st
 
 /** A Dockerfile for a frontend other than Docker's stays as it is, unless the cluster cannot pull that frontend. */
 export function adaptDockerfile(text: string, { isOffline }: { readonly isOffline: boolean }): string {
+  // BuildKit's error would quote bytes that gRPC cannot send, and the client would see only a reset. It quotes this.
+  if (utf16Mark.test(text)) {
+    return 'SAVE_THIS_FILE_AS_UTF-8_INSTEAD_OF_UTF-16';
+  }
   const lines = text.replace(byteOrderMark, '').split('\n');
   const directives = readDirectives(lines);
   const syntax = directives.get('syntax');
