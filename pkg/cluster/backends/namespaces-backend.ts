@@ -242,6 +242,7 @@ export class NamespacesBackend implements ClusterBackend {
     const images = await this.#imagesForChange();
     const pruned = await images.prune(() => listUsersForPrune(stateDirectory), progress);
     progress('updating the build engine');
+    await separateBuildEngine({ ...host, stateDirectory });
     await removeFromEngine({ ...host, stateDirectory }, pruned.names, cacheBytesMax);
     return pruned;
   }

@@ -163,6 +163,7 @@ class Clusters {
       rollback: () => this.#rollBack(name),
       'delete a claim': () => this.#deleteClaim(name),
       'image remove': () => this.run('image', 'remove', `--name=${name}`, 'app:1'),
+      'image prune': () => this.run('image', 'prune', `--name=${name}`),
       ...(this.#case.hasKubeadm
         ? { 'kubeadm reset': () => this.#resetKubeadm(name) }
         : { 'remove a worker': () => this.#removeWorker(name) }),
