@@ -22,5 +22,7 @@ mkdir root
 for package in *.conda; do
   unzip -p "$package" 'pkg-*.tar.zst' | tar --zstd --extract --no-same-owner --directory=root
 done
+# The libraries' programs would hide the host's. This openssl, for example, cannot find its configuration.
+find root/bin ! -type d ! -name node ! -name npm ! -name npx -delete
 rm -rf "$target"
 mv root "$target"
