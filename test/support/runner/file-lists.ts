@@ -45,7 +45,13 @@ export const node24Files: readonly string[] = [
   'test/upstream/oracles/replay.test.ts',
 ];
 
-export const slowSample: readonly string[] = ['pkg/scheduler/refusals.slow.test.ts'];
+export const slowSample: readonly string[] = [
+  'pkg/addons/conflicts.slow.test.ts',
+  'pkg/addons/pod-network/idempotence.slow.test.ts',
+  'pkg/kubeadm/reset/idempotence.slow.test.ts',
+  'pkg/kubelet/stuck-pods.slow.test.ts',
+  'pkg/scheduler/refusals.slow.test.ts',
+];
 
 /** These share one cluster outside .coxswain. */
 export const clusterSample: readonly string[] = [

@@ -75,12 +75,6 @@ export const ciStages: readonly Stage[] = [
     needs: ['nodes', 'rootless nodes'],
   }),
   withClusters({
-    name: 'versions',
-    ...jestProject('smoke', versionTests),
-    needs: ['nodes', 'rootless nodes'],
-  }),
-  withClusters({ name: 'docker-runtime', ...jestProject('demo', dockerRuntime), needs: ['make', 'root', 'nodes'] }),
-  withClusters({
     name: 'cluster-sample',
     ...inJest(...clusterSample),
     // The cluster in .coxswain and its port belong to the user.
@@ -104,10 +98,26 @@ export const ciStages: readonly Stage[] = [
       'integration',
     ],
     isJest: true,
-    env: { PATH: `${path.dirname(node24Program)}${path.delimiter}${process.env['PATH']}` },
+    env: {
+      NODE_EXTRA_CA_CERTS: undefined,
+      PATH: `${path.dirname(node24Program)}${path.delimiter}${process.env['PATH']}`,
+    },
     needs: ['node 24'],
     sharing: 'core',
   },
+  // In the background, these two would end long after all other stages.
+  withClusters({
+    name: 'versions',
+    ...jestProject('smoke', versionTests),
+    needs: ['nodes', 'rootless nodes'],
+    sharing: 'core',
+  }),
+  withClusters({
+    name: 'docker-runtime',
+    ...jestProject('demo', dockerRuntime),
+    needs: ['make', 'root', 'nodes'],
+    sharing: 'core',
+  }),
   check('fuzz', script('test/robustness/fuzz/main.ts')),
   check('decisions', script('test/upstream/decisions/main.ts')),
   check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')),
