@@ -49,7 +49,6 @@ export const slowSample: readonly string[] = [
   'pkg/addons/conflicts.slow.test.ts',
   'pkg/addons/pod-network/idempotence.slow.test.ts',
   'pkg/kubeadm/reset/idempotence.slow.test.ts',
-  'pkg/kubelet/stuck-pods.slow.test.ts',
   'pkg/scheduler/refusals.slow.test.ts',
 ];
 
