@@ -38,15 +38,15 @@ if in_user_namespace && keyctl session - true &> /dev/null; then
   export COXSWAIN_OWN_KEYRING=1
 fi
 
-child='' restarts=0 starts_in_interval=0 interval_start_ms=0
+child='' sleeper='' restarts=0 starts_in_interval=0 interval_start_ms=0
 
 # finish SUBSTATE RESULT
 finish() {
   kill $rotation
-  [ "$1" != failed ] || echo "has failed with the result '$2'" > "$state/obstacle"
+  [[ $1 != failed || -e $state/stopped ]] || echo "has failed with the result '$2'" > "$state/obstacle"
   set_phase "$1" "$2"
   finish_job "$2"
-  rm -f "$state/pid" "$state/supervisor"
+  rm -f "$state"/{pid,sessions,supervisor}
   exit 0
 }
 
@@ -56,24 +56,34 @@ finish_job() { [ -s "$state/job" ] || echo "$1" > "$state/job"; }
 wait_for_child() {
   wait "$child"
   code=$?
-  [ "${unit[KillMode]}" = process ] || kill -KILL -- "-$child"
-  child=''
+  echo "$(< "$state/pid")" >> "$state/sessions"
 } 2> /dev/null
 
+# sleep_for SECONDS: unlike "pause", a signal always interrupts this.
+sleep_for() {
+  sleep "$1" &
+  sleeper=$!
+  wait $sleeper
+  sleeper=''
+}
+
 stop() {
+  local outcome=(dead success)
   trap '' TERM
-  set_phase stop-sigterm success
-  # The signal may have arrived just before $child was set.
-  [ -n "$child" ] || child=$(jobs -pr)
-  if [ -n "$child" ]; then
-    signal_service TERM "$child"
-    signal_service CONT "$child"
-    wait_for_child
+  read_saved_unit
+  # The signal may have arrived before the child was recorded.
+  child=$(jobs -pr)
+  if [ -n "$sleeper" ]; then
+    kill "$sleeper"
+  elif [ -n "$child" ] && ! is_running pid; then
+    record_process pid "$child"
   fi
+  disown -a
+  terminate_processes || outcome=(failed timeout)
   echo "0 $EPOCHSECONDS" > "$state/ended"
   log_event "Stopped $name.service - ${unit[Description]}."
   finish_job canceled
-  finish dead success
+  finish "${outcome[@]}"
 }
 
 # run_command SUBSTATE LINE: sets $code and $result, and fails if the command does.
@@ -89,6 +99,8 @@ run_command() {
   set_phase "$1" success
   if [ "$1" = running ] && find_program "${words[0]}"; then finish_job success; fi
   wait_for_child
+  # ExecStartPre cannot start a daemon.
+  [ "$1" != start-pre ] || wait_for_members 10000 KILL
   # As under systemd, the start of a simple service succeeds even if its program is missing.
   [[ $1.${unit[Type]} != running.simple ]] || job_result=success
   describe_exit $code
@@ -108,30 +120,47 @@ run_commands() {
       code=1 result=resources
       return 1
     fi
+    assignments+=("INVOCATION_ID=$invocation")
     run_command "$2" "$line" || return
   done
 }
 
-# Runs the service until it exits. Sets $result.
+# The unit stays active. If it has left processes behind, their log still needs this script.
+remain_after_exit() {
+  find_processes_to_end || finish exited success
+  set_phase exited success
+  finish_job success
+  while :; do sleep_for infinity; done
+}
+
+# Runs the service until all its processes have exited. Sets $result.
 run_once() {
-  local substate=running
+  local substate=running invocation
   [ "${unit[Type]}" != oneshot ] || substate=start
   result=success job_result=''
-  if run_commands ExecStartPre start-pre && run_commands ExecStart $substate; then
+  printf -v invocation %08x $SRANDOM $SRANDOM $SRANDOM $SRANDOM
+  echo "$invocation" > "$state/invocation"
+  run_commands ExecStartPre start-pre && run_commands ExecStart $substate
+  # "systemctl daemon-reload" may have changed the settings.
+  read_saved_unit
+  if [[ "$result" == success && ${unit[RemainAfterExit]} =~ yes|true ]]; then remain_after_exit; fi
+  terminate_processes || result=${result/success/timeout}
+  if [ "$result" = success ]; then
     log_event "$name.service: Deactivated successfully."
   else
     log_event "$name.service: Failed with result '$result'."
   fi
-  rm -f "$state/pid"
+  rm -f "$state"/{pid,sessions}
   echo "$code $EPOCHSECONDS" > "$state/ended"
 }
 
 should_restart() {
   case ${unit[Restart]} in
     always) true ;;
-    on-success) [ $result = success ] ;;
-    on-failure) [ $result != success ] ;;
-    on-abnormal | on-abort) [ $result = signal ] ;;
+    on-success) [ "$result" = success ] ;;
+    on-failure) [ "$result" != success ] ;;
+    on-abnormal) [[ "$result" == signal || $result == timeout ]] ;;
+    on-abort) [ "$result" = signal ] ;;
     no) false ;;
   esac
 }
@@ -146,14 +175,11 @@ count_start() {
 
 wait_for_restart() {
   local seconds
-  set_phase auto-restart $result
+  set_phase auto-restart "$result"
   finish_job "${job_result:-$result}"
   parse_time_span "${unit[RestartSec]}"
   printf -v seconds %d.%03d $((span_ms / 1000)) $((span_ms % 1000))
-  # Unlike "pause", a signal always interrupts "wait".
-  sleep "$seconds" &
-  child=$!
-  wait_for_child
+  sleep_for "$seconds"
   restarts=$((restarts + 1))
   log_event "$name.service: Scheduled restart job, restart counter is at $restarts."
 }
@@ -166,12 +192,9 @@ until [ -e "${unit[X-WaitForPath]:-/}" ]; do
 done
 while count_start; do
   run_once
-  # "systemctl daemon-reload" may have changed the settings.
-  read_saved_unit
-  if [[ $result == success && ${unit[RemainAfterExit]} =~ yes|true ]]; then finish exited success; fi
   if ! should_restart; then
     finish_job "${job_result:-$result}"
-    if [ $result = success ]; then finish dead success; else finish failed $result; fi
+    if [ "$result" = success ]; then finish dead success; else finish failed "$result"; fi
   fi
   wait_for_restart
   read_saved_unit

@@ -273,6 +273,42 @@ while [ -d /proc/$(< /run/child) ]; do sleep 0.02; done; systemctl show -P Resul
     expect(output).toBe('timeout\n');
   });
 
+  describe("a service's other processes", () => {
+    const daemon = `program daemon 'trap "sleep 0.2; echo flushed > /run/data; exit" TERM
+echo $$ > /run/daemon; while :; do sleep 0.05; done'
+program launch '"$@" & until [ -s /run/daemon ]; do sleep 0.02; done'`;
+
+    asRoot.each([
+      [`'ExecStart=sh -c "daemon; true"'`, 'running'],
+      [`'ExecStart=sh -c "setsid daemon; true"'`, 'running'],
+      [`'ExecStart=launch env -i /usr/bin/daemon' RemainAfterExit=yes`, 'exited'],
+      [`'ExecStart=launch setsid daemon' ExecStart=true Type=oneshot RemainAfterExit=yes`, 'exited'],
+    ])('run until a stop, which waits for them, with %s', (lines, substate) => {
+      const output = run(`${daemon}; unit new.service ${lines}; systemctl start new; written /run/daemon
+reach new ${substate}; kill -0 $(< /run/daemon); systemctl stop new; cat /run/data; systemctl is-active new kubelet`);
+      expect(output).toBe('flushed\ninactive\nactive\n');
+    });
+
+    asRoot('get SIGTERM when the main process exits', () => {
+      const output = run(`${daemon}; unit new.service 'ExecStart=launch daemon'
+systemctl start new; reach new dead; cat /run/data`);
+      expect(output).toBe('flushed\n');
+    });
+
+    asRoot('are killed after TimeoutStopSec', () => {
+      const output = run(`${daemon}; program deaf 'trap "" TERM; echo $$ > /run/daemon; sleep 99'
+unit new.service 'ExecStart=launch deaf' TimeoutStopSec=100ms; systemctl start new; reach new failed
+while [ -d /proc/$(< /run/daemon) ]; do sleep 0.02; done; systemctl show -P Result new`);
+      expect(output).toBe('timeout\n');
+    });
+
+    asRoot('outlive a stop with KillMode=process', () => {
+      const output = run(`${daemon}; unit new.service 'ExecStart=sh -c "daemon; true"' KillMode=process
+systemctl start new; written /run/daemon; systemctl stop new; kill -0 $(< /run/daemon) && echo running`);
+      expect(output).toBe('running\n');
+    });
+  });
+
   asRoot('disable, mask and enable last beyond a boot', () => {
     const output = run(`unit new.service 'ExecStart=sleep 99' [Install] WantedBy=multi-user.target
 systemctl -q enable new; systemctl -q disable kubelet; boot; reach new running

@@ -16,10 +16,10 @@ while_locked() {
   { flock 9 && "$@"; } 9> "$state/lock"
 }
 
-# wait_until_stopped MILLISECONDS: 0 means no limit.
-wait_until_stopped() {
+# wait_for_supervisor MILLISECONDS: 0 means no limit.
+wait_for_supervisor() {
   local waited_ms=0
-  while is_running supervisor || is_running pid; do
+  while is_running supervisor; do
     (($1 == 0 || waited_ms < $1)) || return 1
     pause 0.02
     waited_ms=$((waited_ms + 20))
@@ -29,21 +29,16 @@ wait_until_stopped() {
 end_processes() {
   if is_running supervisor; then
     kill -TERM "$pid" 2> /dev/null
-  elif is_running pid; then
-    # The service has outlived its supervisor.
-    signal_service TERM "$pid"
-  elif [ "$substate" != exited ]; then
-    return 0
+    parse_time_span "${unit[TimeoutStopSec]}"
+    # The supervisors of 2.4.0 and earlier releases have no timeout of their own.
+    wait_for_supervisor $((span_ms == 0 ? 0 : span_ms + 1000)) && return
+    wait_for_members 10000 KILL
+    wait_for_supervisor 10000 || report 1 "Failed to stop $name.service: process $pid is still running." || return
+    set_phase failed timeout
+  elif [[ -e $state/supervisor || $substate == exited ]]; then
+    # The service may have outlived its supervisor.
+    if terminate_processes; then set_phase dead success; else set_phase failed timeout; fi
   fi
-  parse_time_span "${unit[TimeoutStopSec]}"
-  if wait_until_stopped "$span_ms"; then
-    set_phase dead success
-    return
-  fi
-  log_event "$name.service: State 'stop-sigterm' timed out. Killing."
-  if is_running pid; then signal_service KILL "$pid"; fi
-  wait_until_stopped 10000 || report 1 "Failed to stop $name.service: process $pid is still running." || return
-  set_phase failed timeout
 }
 
 # Replaces what runs of the service with a new supervisor. Sets $is_launched.
@@ -51,8 +46,9 @@ relaunch() {
   local is_saved=''
   if stays_loaded && [ -e "$state/unit" ]; then is_saved=1; fi
   # An interruption must not leave the service stopped for "coxswain start".
-  rm -f "$state/stopped" "$state/obstacle"
+  rm -f "$state/stopped"
   end_processes || return
+  rm -f "$state/obstacle"
   [ -n "$is_saved" ] || save_unit
   if ! meets_conditions; then
     echo "$name.service was skipped because of an unmet condition check ($unmet_condition)." >&2
@@ -158,9 +154,9 @@ if_started() {
 kill_unit() {
   local signal=${options[signal]:-TERM} whom=${options[kill-whom]:-all} failure="Failed to kill unit $name.service"
   [[ $whom == all || $whom == main ]] || report 1 "$failure: --kill-whom must be all or main." || return
-  ((main_pid != 0)) || report_unknown 1 "$failure: No main process to kill" || return
-  if [ "$whom" = main ]; then unit[KillMode]=process; else unit[KillMode]=control-group; fi
-  signal_service "$signal" "$main_pid" || report 1 "Failed to parse signal string $signal."
+  [ "$whom" != main ] || unit[KillMode]=process
+  find_processes_to_end || report_unknown 1 "$failure: No main process to kill" || return
+  kill -s "$signal" "${members[@]}" 2> /dev/null || report 1 "Failed to parse signal string $signal."
 }
 
 reset_failed_unit() {

@@ -4,6 +4,8 @@
 #   unit        The settings as of the last "systemctl daemon-reload".
 #   supervisor  "PID SECONDS TICKS" of supervise.sh. SECONDS is a Unix time, and TICKS the start time in /proc.
 #   pid         The same for the service's process.
+#   sessions    The same for each command that has exited, but may have left processes behind.
+#   invocation  The INVOCATION_ID in the environment of the service's processes.
 #   process     The PID and the directive of the last command.
 #   phase       "SUBSTATE RESULT SECONDS RESTARTS", in systemd's terms.
 #   job         The result of the supervisor's first attempt to start the service.
@@ -16,6 +18,7 @@ scripts=${BASH_SOURCE[0]%/services/*}
 services=/run/services
 . "$scripts/services/syntax.sh"
 . "$scripts/services/unit-file.sh"
+. "$scripts/services/processes.sh"
 
 select_unit() {
   name=$1
@@ -33,12 +36,13 @@ pause() {
 # pkg/cluster/bootstrap/exit-reason.ts splits a log into runs at these lines.
 log_event() { TZ=UTC printf 'supervise: %(%FT%T)TZ %s\n' -1 "$1" >> "$log"; }
 
-# Sets $start_ticks, which tells a process from a later one with the same PID. Fails if it has exited.
+# Sets $session, and $start_ticks, which tells a process from a later one with the same PID. Fails if it has exited.
 read_start_ticks() {
   local line fields
   start_ticks=0
-  read -r line < "/proc/$1/stat" || return
+  read -r line < "/proc/$1/stat" || return 1
   read -r -a fields <<< "${line##*) }"
+  session=${fields[3]}
   start_ticks=${fields[19]}
   [ "${fields[0]}" != Z ]
 } 2> /dev/null
@@ -53,11 +57,6 @@ record_process() {
 is_running() {
   local ticks
   read -r pid pid_since ticks < "$state/$1" && read_start_ticks "$pid" && [ "${ticks:-$start_ticks}" = "$start_ticks" ]
-} 2> /dev/null
-
-# signal_service SIGNAL PID: a service's process group stands in for its cgroup, which a rootless node may lack.
-signal_service() {
-  if [ "${unit[KillMode]}" = process ]; then kill -s "$1" "$2"; else kill -s "$1" -- "-$2" || kill -s "$1" "$2"; fi
 } 2> /dev/null
 
 # set_phase SUBSTATE RESULT: overwrites the first line, so that a reader never finds an empty file.
