@@ -87,6 +87,7 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/iptables': { layer: 2 },
   'pkg/pki': { layer: 2 },
   'pkg/snapshot': { layer: 2 },
+  'pkg/systemd': { layer: 2 },
 
   'pkg/etcd/ctl': { layer: 3 },
   'pkg/etcd/utl': { layer: 3 },

@@ -4,7 +4,9 @@ import { runProgram } from './run-program.ts';
 
 /** `page` and `play` are 1.36.0's names of the dashboard's and the playground's servers. Their bundles keep them. */
 type EntryPoint =
-  Exclude<keyof typeof components | keyof typeof tools, 'playground' | 'kind'> | 'cli' | 'page' | 'play';
+  Exclude<keyof typeof components | keyof typeof tools, 'playground' | 'kind'> | 'cli' | 'page' | 'play' | NodeTool;
+/** These work only through their start scripts on a node, so the help does not list them. */
+type NodeTool = 'systemctl' | 'journalctl';
 type Load = () => Promise<{ readonly main: (argv: readonly string[]) => Promise<void> }>;
 
 /** Each subcommand is loaded only when it is started. */
@@ -35,6 +37,8 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   'what-if': () => import('../what-if/main.ts'),
   'check-operator': () => import('../check-operator/main.ts'),
   crictl: () => import('../crictl/main.ts'),
+  systemctl: () => import('../systemctl/main.ts'),
+  journalctl: () => import('../journalctl/main.ts'),
   page: () => import('../dashboard/main.ts'),
   play: () => import('../playground/main.ts'),
   cluster: () => import('../cluster/main.ts'),

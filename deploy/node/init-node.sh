@@ -1,8 +1,8 @@
 #!/bin/bash
 # Usage: init-node.sh ROOT NAME
 #
-# Initializes a node: assembles its file system, configures its network, and starts its services. Creates /run/.ready
-# when it is done. pkg/cluster/drivers/namespaces/boot.ts writes its inputs to ROOT/nodes/NAME.
+# Initializes a node: assembles its file system and configures its network. Creates /run/.ready when it is done.
+# pkg/cluster/drivers/namespaces/boot.ts writes its inputs to ROOT/nodes/NAME, and afterwards starts the services.
 #
 # This is shell because it runs as the child of PID 1 and calls pivot_root, which would break a running Node.js. It
 # prefers builtins, because every process that it starts slows down each boot.
@@ -20,8 +20,6 @@ addresses=() gateways=() service_ranges=()
 # shellcheck source=/dev/null
 . "$node/boot.env"
 hosts=$(< "$root/hosts")
-services=
-if [ -e "$node/services" ]; then services=$(< "$node/services"); fi
 
 mount_disk() {
   mkdir -p "${directories[@]/#/"$node/"}"
@@ -158,6 +156,5 @@ configure_system
 link_programs
 configure_network
 [ ${#addresses[@]} = 1 ] || configure_ipv6
-eval "$services"
 echo > /run/.ready
 exec sleep infinity

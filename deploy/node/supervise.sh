@@ -143,7 +143,7 @@ run_once() {
   run_commands ExecStartPre start-pre && run_commands ExecStart $substate
   # "systemctl daemon-reload" may have changed the settings.
   read_saved_unit
-  if [[ "$result" == success && ${unit[RemainAfterExit]} =~ yes|true ]]; then remain_after_exit; fi
+  if [[ "$result" == success && ${unit[RemainAfterExit]} == yes ]]; then remain_after_exit; fi
   terminate_processes || result=${result/success/timeout}
   if [ "$result" = success ]; then
     log_event "$name.service: Deactivated successfully."
@@ -168,16 +168,15 @@ should_restart() {
 # Counts a start, and fails if it exceeds the unit's limit.
 count_start() {
   local now_ms=$((${EPOCHREALTIME/[.,]/} / 1000)) burst=${unit[StartLimitBurst]}
-  parse_time_span "${unit[StartLimitIntervalSec]}"
+  local span_ms=${unit[StartLimitIntervalSec]%ms}
   ((now_ms - interval_start_ms < span_ms)) || interval_start_ms=$now_ms starts_in_interval=0
   ((burst == 0 || ++starts_in_interval <= burst))
 }
 
 wait_for_restart() {
-  local seconds
+  local seconds span_ms=${unit[RestartSec]%ms}
   set_phase auto-restart "$result"
   finish_job "${job_result:-$result}"
-  parse_time_span "${unit[RestartSec]}"
   printf -v seconds %d.%03d $((span_ms / 1000)) $((span_ms % 1000))
   sleep_for "$seconds"
   restarts=$((restarts + 1))

@@ -1,8 +1,24 @@
 import { spawnSync } from 'node:child_process';
+import { symlinkSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { buildSync } from 'esbuild';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
+import { startScript } from '../../pkg/cluster/drivers/namespaces/start-script.ts';
 import { rootNamespaces, testWith } from '../../pkg/base/testing/host-features.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
 import { serviceUnitText } from '../../pkg/cluster/config/service-unit.ts';
 import { blockOf } from '../../test/repository/docs/code-blocks.ts';
+
+const bin = temporaryDirectory('node-bin-');
+beforeAll(() => {
+  const entryPoints = [path.join(__dirname, '../../test/support/node-services.ts')];
+  buildSync({ entryPoints, outfile: path.join(bin, 'coxswain.cjs'), bundle: true, platform: 'node' });
+  symlinkSync(__dirname, path.join(bin, 'scripts'));
+  symlinkSync('scripts/tools/service', path.join(bin, 'service'));
+  for (const name of ['systemctl', 'journalctl', 'boot-services']) {
+    writeFileSync(path.join(bin, name), startScript(bin, name), { mode: 0o755 });
+  }
+});
 
 /**
  * Runs a script in private namespaces that have booted with the kubelet's unit. The kubelet records its arguments. The
@@ -22,19 +38,31 @@ for directory in /etc /usr/lib /usr/bin; do
 done
 for directory in /etc/systemd /etc/default /usr/lib/systemd; do mkdir -p $directory; mount -t tmpfs t $directory; done
 set +e
-scripts=${__dirname}; PATH=$scripts/tools:$PATH
 program() { rm -f /usr/bin/$1; printf '#!/bin/bash\\n%s\\n' "$2" > /usr/bin/$1; chmod +x /usr/bin/$1; }
 unit() { printf '%s\\n' '[Service]' "\${@:2}" | install -D /dev/stdin /etc/systemd/system/$1; }
 reach() { until [ "$(systemctl show -P SubState $1)" = $2 ]; do sleep 0.02; done; }
 written() { until [ -s $1 ]; do sleep 0.02; done; }
 flags() { rm /run/flags; systemctl restart kubelet && written /run/flags && cat /run/flags; }
-boot() { kill -KILL -1 2> /dev/null; rm -rf /run/{services,systemd,flags}; $scripts/services/boot.sh kubelet '' "$@"; }
+boot() { kill -KILL -1 2> /dev/null; rm -rf /run/{services,systemd,flags}; boot-services kubelet '' "$@"; }
 program kubelet 'echo hello; { printf "<%s>" "$@"; echo; } > /run/new; mv /run/new /run/flags; while sleep 0.2; do echo more; done'
 mkdir /var/lib/kubelet; echo 'KUBELET_KUBEADM_ARGS="--own"' > /var/lib/kubelet/kubeadm-flags.env
 boot; written /run/flags; written /run/services/kubelet/job
 `;
-  const flags = ['-m', '-p', '-f', '-n', '-u', '--kill-child', '--mount-proc', 'bash', '-c', `${setUp}${script}`];
-  const { stdout, stderr } = spawnSync('unshare', flags, { timeout: 60_000, killSignal: 'SIGKILL' });
+  const flags = [
+    '-m',
+    '-p',
+    '-f',
+    '-n',
+    '-u',
+    '--kill-child',
+    '--mount-proc',
+    'bash',
+    '--norc',
+    '-c',
+    `${setUp}${script}`,
+  ];
+  const env = { HOME: bin, PATH: `${bin}:${bin}/scripts/tools:${process.env['PATH']}` };
+  const { stdout, stderr } = spawnSync('unshare', flags, { env, timeout: 60_000, killSignal: 'SIGKILL' });
   return `${stdout.toString()}${stderr.toString()}`;
 }
 
@@ -141,12 +169,8 @@ systemctl start kubelet; until [ "$(cut -d' ' -f1 /run/services/kubelet/pid)" !=
 
 asRoot.each([
   'systemctl --user restart kubelet',
-  'systemctl --dry-run stop kubelet',
-  'systemctl --now start kubelet',
-  'systemctl reload kubelet',
   'systemctl reboot',
   'systemctl daemon-reload kubelet',
-  'systemctl show -p MemoryMax kubelet',
   'systemctl kill -s NOTHING kubelet',
   'systemctl enable nothing',
   'systemctl start kubelet.socket',
@@ -156,6 +180,20 @@ asRoot.each([
   'journalctl kubelet',
 ])('"%s" fails with a message, and leaves the kubelet running', (command) => {
   expect(run(`${command} || systemctl is-active kubelet`)).toMatch(/.\nactive\n$/);
+});
+
+asRoot("reload restarts the node's own services, and needs ExecReload for others", () => {
+  const output = run(`rm /run/flags; systemctl reload kubelet && written /run/flags && echo restarted
+unit new.service 'ExecStart=sleep 99'; systemctl start --now new; systemctl reload new; echo $?
+unit new.service.d/20.conf 'ExecReload=kill $MAINPID'; systemctl daemon-reload; systemctl reload new; reach new dead; echo $?`);
+  expect(output).toMatch(/^restarted\n.*reload is not applicable.*\n3\n0\n$/);
+});
+
+asRoot('a service can restart itself', () => {
+  const output = run(`program again '[ ! -e /run/first ] || echo second > /run/second
+mkdir /run/first && systemctl restart new; sleep 99'
+unit new.service ExecStart=again; systemctl --no-block start new; written /run/second; systemctl is-active new`);
+  expect(output).toBe('active\n');
 });
 
 asRoot("a service's log is rotated, and journalctl also reads the earlier lines", () => {
@@ -226,7 +264,8 @@ systemctl daemon-reload; NONE=caller flags`);
   asRoot('a generated unit passes on any argument, once its file exists', () => {
     const words = ['', 'a b', '{"c":"\\n"}', "'", '$HOME', '${HOME}', '%n', 'd\ne', ';', 'é', '\\'];
     const text = serviceUnitText({ name: 'single-node', condition: '/run/go', command: ['kubelet', ...words] });
-    const output = run(`rm /run/flags; $scripts/services/replace.sh single-node ${shellQuote(text)}
+    const output = run(`rm /run/flags; echo ${shellQuote(text)} > /etc/systemd/system/single-node.service
+systemctl start single-node
 touch /run/go; written /run/flags; cat /run/flags`);
     expect(output).toBe(`single-node.service will start once /run/go exists.\n<${words.join('><')}>\n`);
   });
@@ -247,8 +286,6 @@ cp /usr/bin/kubelet{,t}; systemctl start kubelet; systemctl is-active kubelet`);
     ['ExecStartPre=/bin/false', /control process exited[^]*\n1\nactivating\n$/],
     ['ExecStartPre=-/bin/false', /^0\nactive\n$/],
     ['MemoryMax=1G', /20.conf:2: MemoryMax= in section \[Service\] is not supported.*\n0\nactive\n$/],
-    ['Restart=sometimes', /Restart=sometimes is invalid.*\n0\nactive\n$/],
-    ['Environment=A=--a --b=1', /Invalid environment assignment, ignoring: --b=1\n0\nactive\n$/],
   ])('a restart with %s', (line, expected) => {
     const output = run(`unit kubelet.service.d/20.conf '${line}' RestartSec=1h; systemctl daemon-reload 2> /dev/null
 systemctl restart kubelet; echo $?; systemctl is-active kubelet`);
@@ -327,9 +364,16 @@ echo '# edited' >> systemd/system/$drop_in; boot; grep -rl earlier systemd/syste
     expect(output).toBe('systemd/system/kubelet.service.d/10-kubeadm.conf\n');
   });
 
+  asRoot('the settings that 2.4.0 has saved are resolved again', () => {
+    const output = run(
+      `cd /run/services/kubelet; rm files.json; sed -i 's/90000ms/1min 30s/' unit; flags | grep -c own`,
+    );
+    expect(output).toBe('1\n');
+  });
+
   asRoot('the services of a node that 2.3.0 booted get units', () => {
     const output =
-      run(`mkdir /run/programs /run/services/single-node; rm -r /usr/lib/systemd/* /run/services/kubelet/{unit,phase}
+      run(`mkdir /run/programs /run/services/single-node; rm -r /usr/lib/systemd/* /run/services/kubelet/{unit,files.json,phase}
 echo /gone/supervise.sh log - /gone/kubelet.sh --a --b > /run/services/kubelet/command
 printf '%q ' /gone/supervise.sh log - kubelet '"a" $b %c' > /run/services/single-node/command
 systemctl is-active kubelet; systemctl cat kubelet | grep ROOTLESS; flags | grep -c own

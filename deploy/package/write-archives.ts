@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { extract } from 'tar';
+import { resolveInRoot } from '../../pkg/base/files/resolve-in-root.ts';
 import type { CommandOptions } from '../../pkg/cluster/contracts/node.ts';
 import { hostArchitecture } from '../../pkg/cluster/host/architecture.ts';
 import { inParallel } from '../../pkg/cluster/host/in-parallel.ts';
@@ -13,7 +14,7 @@ import { OciLayout } from '../../pkg/cluster/images/oci/oci-layout.ts';
 import { blobFile } from '../../pkg/cluster/images/oci/oci.ts';
 import { tarStream } from '../../pkg/cluster/images/oci/tar-stream.ts';
 import type { PackedTrees } from '../../pkg/cluster/rootfs/node-package.ts';
-import { librariesOf, libraryDirectory, resolveInRoot } from '../../pkg/cluster/rootfs/rootfs-files.ts';
+import { librariesOf, libraryDirectory } from '../../pkg/cluster/rootfs/rootfs-files.ts';
 import { planArchives, type Entries, type Trees } from './plan-archives.ts';
 
 export interface ArchiveOptions {

@@ -1,7 +1,7 @@
 // Lets shell scripts and tests in other namespaces use the sandbox of the namespaces driver. ROOT is STATE/lab.
 //
 //   node --import tsx test/support/sandbox.ts start ROOT | stop ROOT | sweep
-//   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP | outbound-access ROOT PID | pause ROOT
+//   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP [COMMAND...] | outbound-access ROOT PID | pause ROOT
 //   node --import tsx test/support/sandbox.ts resolver ROOT PID
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -18,7 +18,7 @@ import { sandboxPathsOf } from '../../pkg/cluster/host/sandbox-process.ts';
 import { installScripts } from '../../pkg/cluster/drivers/namespaces/node-programs.ts';
 import { sandboxFiles } from '../../pkg/cluster/state/layout.ts';
 
-const [verb = '', directory = '', name = '', ip = ''] = process.argv.slice(2);
+const [verb = '', directory = '', name = '', ip = '', ...serviceCommand] = process.argv.slice(2);
 const root = path.resolve(directory);
 const paths = { ...sandboxPathsOf(path.dirname(root)), root };
 
@@ -32,7 +32,11 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
   },
   stop: () => killSandbox(root).then(() => cleanUpSandbox(root)),
   sweep: () => sweepCgroups(),
-  'boot-node': () => new NamespaceNode({ name, ip, role: 'worker' }, paths, () => Promise.resolve()).powerOn(),
+  /** COMMAND runs as the node's only service, "single-node". */
+  'boot-node'() {
+    const services = serviceCommand.length === 0 ? [] : [{ name: 'single-node', command: serviceCommand } as const];
+    return new NamespaceNode({ name, ip, role: 'worker' }, paths, () => Promise.resolve(services)).powerOn();
+  },
   'outbound-access': () =>
     startOutboundAccess(root, Number(name), {
       gateway: '192.168.1.1',

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
 # Runs the command lines of the loaded unit.
+. "$scripts/services/environment.sh"
 
 # Sets $assignments from the Environment= lines.
 read_assignments() {

@@ -21,6 +21,7 @@ find_members() {
     done < "$state/$file"
   done
   if read -r pid _ < "$state/supervisor"; then is_manager[$pid]=1; fi
+  if is_running locker; then is_manager[$pid]=1; fi
   for file in /proc/[0-9]*; do
     pid=${file#/proc/}
     read_start_ticks "$pid" || continue
@@ -62,8 +63,7 @@ terminate_processes() {
   set_phase stop-sigterm success
   kill -TERM "${members[@]}" 2> /dev/null
   kill -CONT "${members[@]}" 2> /dev/null
-  parse_time_span "${unit[TimeoutStopSec]}"
-  wait_for_members "$span_ms" && return 0
+  wait_for_members "${unit[TimeoutStopSec]%ms}" && return 0
   log_event "$name.service: State 'stop-sigterm' timed out. Killing."
   wait_for_members 10000 KILL
   return 1

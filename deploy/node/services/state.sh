@@ -1,9 +1,11 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
 # The state of a node's services. Source this file first, and then call select_unit. /run/services/NAME has these files:
 #
-#   unit        The settings as of the last "systemctl daemon-reload".
+#   unit        The settings as of the last "systemctl daemon-reload". pkg/systemd writes them.
+#   files.json  The unit files that they come from.
 #   supervisor  "PID SECONDS TICKS" of supervise.sh. SECONDS is a Unix time, and TICKS the start time in /proc.
 #   pid         The same for the service's process.
+#   locker      The same for the job.sh that holds the file "lock".
 #   sessions    The same for each command that has exited, but may have left processes behind.
 #   invocation  The INVOCATION_ID in the environment of the service's processes.
 #   process     The PID and the directive of the last command.
@@ -16,9 +18,16 @@
 # These scripts prefer builtins, because every process that they start slows down each boot.
 scripts=${BASH_SOURCE[0]%/services/*}
 services=/run/services
-. "$scripts/services/syntax.sh"
-. "$scripts/services/unit-file.sh"
 . "$scripts/services/processes.sh"
+
+# The settings of the selected unit. Times are in milliseconds, as in "100ms", and a list has a line for each entry.
+declare -A unit
+
+# read_list KEY: sets $entries.
+read_list() {
+  entries=()
+  [ -z "${unit[$1]}" ] || mapfile -t entries <<< "${unit[$1]%$'\n'}"
+}
 
 select_unit() {
   name=$1
@@ -44,7 +53,8 @@ read_start_ticks() {
   read -r -a fields <<< "${line##*) }"
   session=${fields[3]}
   start_ticks=${fields[19]}
-  [ "${fields[0]}" != Z ]
+  # A zombie keeps its files open until its other threads have exited too.
+  [[ ${fields[0]} != Z || ${fields[17]} -gt 1 ]]
 } 2> /dev/null
 
 # record_process FILE PID
@@ -53,77 +63,27 @@ record_process() {
   echo "$2 $EPOCHSECONDS $start_ticks" > "$state/$1"
 }
 
-# is_running FILE: also sets $pid and $pid_since. Nodes that release 1.36.0 booted record no ticks.
+# is_running FILE: also sets $pid. Nodes that release 1.36.0 booted record no ticks.
 is_running() {
   local ticks
-  read -r pid pid_since ticks < "$state/$1" && read_start_ticks "$pid" && [ "${ticks:-$start_ticks}" = "$start_ticks" ]
+  read -r pid _ ticks < "$state/$1" && read_start_ticks "$pid" && [ "${ticks:-$start_ticks}" = "$start_ticks" ]
 } 2> /dev/null
 
 # set_phase SUBSTATE RESULT: overwrites the first line, so that a reader never finds an empty file.
 set_phase() { echo "$1 $2 $EPOCHSECONDS ${restarts:-0}" 1<> "$state/phase"; }
 
-# Sets $active_state, $substate, $result, $phase_since, $restarts and $main_pid.
-read_state() {
-  substate='' result=success phase_since='' restarts=0 main_pid=0
-  read -r substate result phase_since restarts 2> /dev/null < "$state/phase"
-  # The supervisors of 2.3.0 and earlier releases record no phase, and a killed one leaves its last phase behind.
-  if is_running pid; then
-    main_pid=$pid
-    [[ $substate == start* || $substate == stop* ]] || substate=running phase_since=$pid_since
-  elif is_running supervisor; then
-    [ "${substate:-running}" != running ] || substate=auto-restart
-  elif [[ $substate != failed && $substate != exited ]]; then
-    substate=dead
-  fi
-  case $substate in
-    running | exited) active_state=active ;;
-    stop*) active_state=deactivating ;;
-    dead) active_state=inactive ;;
-    failed) active_state=failed ;;
-    *) active_state=activating ;;
-  esac
-}
-
-# describe_exit CODE: sets $exit_text and $exit_status. A shell cannot tell a signal from an exit code above 128.
+# describe_exit CODE: sets $exit_text. A shell cannot tell a signal from an exit code above 128.
 describe_exit() {
   local names=([0]=SUCCESS [1]=FAILURE [2]=INVALIDARGUMENT [200]=CHDIR [203]=EXEC)
   if (($1 > 128 && $1 < 160)); then
-    exit_status=$(($1 - 128))
-    exit_text="code=killed, status=$exit_status/$(kill -l "$1")"
+    exit_text="code=killed, status=$(($1 - 128))/$(kill -l "$1")"
   else
-    exit_status=$1
     exit_text="code=exited, status=$1/${names[$1]:-n/a}"
   fi
 }
 
-# Makes $unit the settings of the service's next start.
-save_unit() {
-  local warning
-  [ -d "$state" ] || mkdir -p "$state"
-  echo "unit=(${unit[*]@K})" > "$state/unit.$$" && mv "$state/unit.$$" "$state/unit"
-  read_list warnings
-  for warning in "${entries[@]}"; do log_event "$warning"; done
-}
-
 # shellcheck source=/dev/null
 read_saved_unit() { [ -e "$state/unit" ] && . "$state/unit"; }
-
-# Like systemd, a node keeps the settings of a unit until the next reload, unless it is neither enabled nor in use.
-stays_loaded() {
-  read_state
-  [[ $active_state != inactive || -L $enabled_units/$name.service ]]
-}
-
-# Sets $unit, and what read_state sets.
-load_unit() {
-  if stays_loaded && read_saved_unit; then return; fi
-  parse_unit
-}
-
-needs_reload() {
-  read_unit_text
-  [ "$unit_text" != "${unit[text]}" ]
-}
 
 # Fails, and sets $unmet_condition, if the unit is to be skipped.
 meets_conditions() {

@@ -1,3 +1,5 @@
+import type { builtInServices } from '../../systemd/units/names.ts';
+
 export interface NodeSpec {
   readonly name: string;
   /** The host name, which is also the name of the Node object, if it is not `name`. */
@@ -6,12 +8,9 @@ export interface NodeSpec {
   readonly role: 'control-plane' | 'worker';
 }
 
-/** Coxswain's own services. A node has some of them, and the user can add others. */
-export const nodeServiceNames = ['containerd', 'docker', 'cri-docker', 'kubelet', 'keepalived', 'single-node'] as const;
-
 /** A process that runs for as long as its node is on. */
 export interface NodeService {
-  readonly name: (typeof nodeServiceNames)[number];
+  readonly name: (typeof builtInServices)[number];
   /** Started once this file exists. */
   readonly condition?: string;
   /** Undefined for a service whose unit is in deploy/node/units. */

@@ -86,11 +86,10 @@ sandbox() { node --import tsx test/support/sandbox.ts "$1" "$work" "\${@:2}"; }
 touch "$work/hosts"; sandbox start
 in_sandbox() { nsenter -t "$(< "$work/pid")" -m -n -p -u -i -- "$@"; }
 on_node() { in_sandbox nsenter -t "$(< "$work/nodes/w1-k8s/pid")" -m -n -p -u -i -- "$here/join.sh" "$@"; }
-boot() { sandbox boot-node w1-k8s 192.168.1.101; }
-boot
-on_node "$here/services/boot.sh" hello $'[Service]\\nExecStart=sleep 100'
-until on_node test -s /run/services/hello/pid; do :; done
-on_node sh -c 'cd /sys/fs/cgroup; find . -type d | sort | xargs; grep -h ^0: /proc/1/cgroup /proc/$(cut -d" " -f1 /run/services/hello/pid)/cgroup'
+boot() { sandbox boot-node w1-k8s 192.168.1.101 "$@"; }
+boot sleep 100
+until on_node test -s /run/services/single-node/pid; do :; done
+on_node sh -c 'cd /sys/fs/cgroup; find . -type d | sort | xargs; grep -h ^0: /proc/1/cgroup /proc/$(cut -d" " -f1 /run/services/single-node/pid)/cgroup'
 pid=$(< "$work/nodes/w1-k8s/pid"); in_sandbox kill -KILL $pid; while in_sandbox test -e /proc/$pid; do :; done; boot
 on_node sh -c 'cd /sys/fs/cgroup; find . -type d | sort | xargs'
 sandbox stop
@@ -114,9 +113,9 @@ testWith(rootUser, namespacesDriver, hostFeature('cgroup v2', unified !== undefi
       );
       expect([stderr.toString(), ...stdout.toString().trim().split('\n')]).toEqual([
         '',
-        '. ./init ./system.slice ./system.slice/hello.service',
+        '. ./init ./system.slice ./system.slice/single-node.service',
         '0::/init',
-        '0::/system.slice/hello.service',
+        '0::/system.slice/single-node.service',
         '. ./init',
         '. ./init',
       ]);

@@ -39,7 +39,9 @@ const networkTools = [
   'usr/bin/ip',
 ];
 /** These commands run on nodes and not in pods. In the image, the combined bundle starts them, more slowly. */
-const nodeOnlyCommands = new Set('cluster cri-docker crictl etcdctl kubeadm kubelet page single-node'.split(' '));
+const nodeOnlyCommands = new Set(
+  'cluster cri-docker crictl etcdctl journalctl kubeadm kubelet page single-node systemctl'.split(' '),
+);
 
 /** Returns the file with the first layer of the component images, which later builds reuse. */
 export function baseLayerFile(cache: string): string {

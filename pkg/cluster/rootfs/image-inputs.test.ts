@@ -1,9 +1,9 @@
 import { linkSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { resolveInRoot } from '../../base/files/resolve-in-root.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { fingerprint } from './fingerprint.ts';
-import { resolveInRoot } from './rootfs-files.ts';
 import { nginxTags } from './workload-images.ts';
 
 let directory = '';

@@ -2,11 +2,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { chmod, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { resolveInRoot } from '../../base/files/resolve-in-root.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { withOwnLibraries } from '../host/rootfs.ts';
 import { runCommand } from '../host/run-command.ts';
 import { isRoot } from '../host/user-namespace.ts';
-import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
+import { libraryDirectory } from './rootfs-files.ts';
 import { asDefaultSnapshot } from './startup-snapshot.ts';
 
 /** Increase this when a change to the code alters what `prepareNodejs` writes. Caches then rebuild the nodes. */

@@ -1,31 +1,11 @@
 import { execFile } from 'node:child_process';
-import { lstatSync, readlinkSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { resolveInRoot } from '../../base/files/resolve-in-root.ts';
 import type { Layer } from '../images/oci/layer.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { withOwnLibraries } from '../host/rootfs.ts';
-
-/** The kernel's limit. */
-const symlinksMax = 40;
-
-/** Returns the host path of a file below `root`. Symbolic links resolve as they would in a chroot. */
-export function resolveInRoot(root: string, file: string): string {
-  const remaining = file.split('/');
-  let resolved = '/';
-  for (let links = 0, name = remaining.shift(); name !== undefined; name = remaining.shift()) {
-    const next = path.posix.join(resolved, name);
-    const isLink = lstatSync(path.join(root, next), { throwIfNoEntry: false })?.isSymbolicLink() === true;
-    if (!isLink || ++links > symlinksMax) {
-      resolved = next;
-      continue;
-    }
-    const target = readlinkSync(path.join(root, next));
-    if (target.startsWith('/')) resolved = '/';
-    remaining.unshift(...target.split('/'));
-  }
-  return path.join(root, resolved);
-}
 
 /** Returns the directory of shared libraries, relative to a root filesystem. */
 export function libraryDirectory(): string {

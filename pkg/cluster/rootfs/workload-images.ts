@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
+import { resolveInRoot } from '../../base/files/resolve-in-root.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { Layer } from '../images/oci/layer.ts';
 import { imageName } from '../images/oci/layout-index.ts';
@@ -18,7 +19,7 @@ import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts
 import { finishAll } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { pinnedGroup, type PackageGroup } from './package-list.ts';
-import { copyFromRoot, librariesOf, libraryDirectory, resolveInRoot } from './rootfs-files.ts';
+import { copyFromRoot, librariesOf, libraryDirectory } from './rootfs-files.ts';
 import { withoutRetries } from './package-sources.ts';
 import { unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';

@@ -131,12 +131,14 @@ export const binFiles = {
   /** The CNI plugins that nodes get in addition to those of the root filesystem. */
   cniPlugins: new StoredPath('cni-plugins'),
 };
+/** The commands there that work with the services of deploy/node. */
+export const serviceCommands = ['systemctl', 'journalctl'];
 /** The commands there that run the bundle. */
-export const bundleCommands = ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etcdctl', 'crictl'];
+export const bundleCommands = ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etcdctl', 'crictl', ...serviceCommands];
 /** The tool that marks the directory as a cluster's. */
 export const markerTool = 'crun-rootless';
 /** The commands there that are links to deploy/node/tools. */
-export const toolCommands = [markerTool, ...'systemctl service journalctl poweroff halt shutdown sudo'.split(' ')];
+export const toolCommands = [markerTool, ...'service poweroff halt shutdown sudo'.split(' ')];
 
 /** The build outputs in a cluster's cache that any user can use. */
 const portableBuilds = {

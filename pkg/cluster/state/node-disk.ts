@@ -6,11 +6,10 @@ import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { StoredPath } from './stored-file.ts';
 
-/** The files of the last boot, outside the node's file system. deploy/node/init-node.sh reads the first three. */
+/** The files of the last boot, outside the node's file system. deploy/node/init-node.sh reads the first two. */
 export const bootFiles = {
   fstab: new StoredPath('fstab'),
   settings: new StoredPath('boot.env'),
-  services: new StoredPath('services'),
   log: new StoredPath('boot.log'),
   /** The node's first process, in the sandbox's PID namespace. */
   pid: new StoredPath('pid'),

@@ -12,6 +12,7 @@ import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { checkHealth } from './health.ts';
 import type { ShellResult } from '../../base/shell/persistent-shell.ts';
 import { runCommand } from './run-command.ts';
+import { systemctl } from './systemctl.ts';
 
 export interface HostProcess {
   readonly pid: string;
@@ -129,7 +130,7 @@ export class SystemHost implements Host {
   }
 
   run(program: string, args: readonly string[]): Promise<ShellResult> {
-    return runCommand(program, args);
+    return program === 'systemctl' ? systemctl(args) : runCommand(program, args);
   }
 }
 

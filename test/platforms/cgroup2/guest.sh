@@ -17,14 +17,13 @@ unified_alone() { [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; }
 in_sandbox() { nsenter -t "$(< /srv/lab/pid)" -m -n -p -u -i -- "$@"; }
 on_bare_node() { in_sandbox nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
 sandbox() { node dist/sandbox.cjs "$1" /srv/lab "${@:2}"; }
-boot_node() { sandbox boot-node m-k8s 192.168.1.10; }
+boot_node() { sandbox boot-node m-k8s 192.168.1.10 "$@"; }
 start_bare_node() {
   mkdir -p /srv/lab/nodes/m-k8s/var-lib; touch /srv/lab/hosts
   cp -a .coxswain/cache/containerd/root /srv/lab/nodes/m-k8s/var-lib/containerd
-  sandbox start && boot_node
+  sandbox start && boot_node containerd
 }
 one_container() {
-  on_bare_node "$PWD/deploy/node/services/boot.sh" containerd ''
   for _ in $(seq 600); do on_bare_node ctr version && break; sleep 1; done
   on_bare_node ctr -n k8s.io run -d --net-host --memory-limit 67108864 --cgroup /kubepods/web docker.io/library/nginx:1.22.1 web || return 1
   local folder; folder=$(echo /sys/fs/cgroup/coxswain-lab.*/m-k8s/kubepods/web)

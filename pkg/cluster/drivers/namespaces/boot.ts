@@ -2,9 +2,12 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { NodeRoot } from '../../../systemd/node-root.ts';
+import { prepareServices } from '../../../systemd/units/boot.ts';
+import { serviceUnitText } from '../../config/service-unit.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
-import { gatewayOf, hostAddressOf, ipv6AddressOf } from '../../contracts/topology.ts';
+import { gatewayOf, hostAddressOf, ipv6AddressOf, type NodeService } from '../../contracts/topology.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
 import { layerStoreOnNode, provideLayerStore } from '../../images/shared-layers/layer-store.ts';
@@ -201,8 +204,11 @@ export interface NodeBoot {
   readonly ranges: ClusterRanges;
   /** The sandbox's PID 1. */
   readonly sandbox: number;
+  readonly services: readonly NodeService[];
   /** Runs a command in the sandbox and returns its output. Throws if it fails. */
   readonly runInSandbox: (command: readonly string[]) => Promise<string>;
+  /** The same on the node, whose PID 1 has this ID in the sandbox. */
+  readonly runOnNode: (pid: number, command: readonly string[]) => Promise<string>;
 }
 
 /** Writes the files that init-node.sh reads: the fstab, and its other settings as Bash arrays. */
@@ -267,5 +273,9 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   const peer = ['peer', 'name', 'eth0', 'netns', `${pid}`];
   await runInSandbox(['ip', 'link', 'add', link, 'up', 'master', 'lab0', 'type', 'veth', ...peer]);
   await waitDuringBoot(boot, () => existsSync(`${boot.proc}/${pid}/root/run/.ready`));
+  // The node's mounts can bring unit files, so they are read through its root. No pod runs there yet.
+  const root = new NodeRoot(`${boot.proc}/${pid}/root`, node.hostname);
+  const units = node.services.map((service) => ({ name: service.name, text: serviceUnitText(service) }));
+  await node.runOnNode(pid, prepareServices(root, paths.scripts, units));
   await writeStateFile(bootFiles.pid.pathIn(directory), `${pid}\n`);
 }

@@ -8,7 +8,6 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { Progress } from '../../contracts/progress.ts';
 import type { DriverOptions } from '../../host/driver-options.ts';
 import { finishAll } from '../../host/in-parallel.ts';
-import { checkResult } from '../../host/run-command.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
@@ -24,6 +23,7 @@ import {
   ipv6AddressOf,
   isControlPlane,
   sharedAddressOf,
+  type NodeService,
   type NodeSpec,
 } from '../../contracts/topology.ts';
 import type { CompleteSpec } from '../../settings/cluster-spec.ts';
@@ -42,14 +42,14 @@ import {
   type SandboxPaths,
   sandboxPathsOf,
 } from '../../host/sandbox-process.ts';
-import { containerd, prepareBoot, replaceServiceCommand } from './services.ts';
+import { containerd, prepareBoot, replaceService } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
 import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
 import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
 import { usesHostTools } from '../../migration/running-sandbox.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
-import { installScripts, installCommands } from './node-programs.ts';
+import { hasCurrentBootScripts, installScripts, installCommands, installServiceCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
 import { updateTunnel } from '../../tunnel/tunnel.ts';
@@ -165,9 +165,7 @@ export class NamespaceDriver implements NodeDriver {
 
   /** Restarts the process of a quick cluster's node with the current flags. Its containers keep running. */
   async restartQuickProcess(node: ClusterNode): Promise<void> {
-    const service = singleNodeService(this.quick ?? [], node);
-    const command = replaceServiceCommand(this.#paths.scripts, service);
-    checkResult(command, await node.exec(command));
+    await replaceService(node, singleNodeService(this.quick ?? [], node));
   }
 
   nodes(): readonly NamespaceNode[] {
@@ -176,7 +174,6 @@ export class NamespaceDriver implements NodeDriver {
     const { gateway, ranges } = this.#addresses;
     const socket = isDocker ? { criSocket: dockerCriSocket } : {};
     const options = {
-      scripts: this.#paths.scripts,
       sharedAddress: this.sharedAddress,
       hasCgroups: sandboxHasCgroups(this.#paths.root),
       runtime: this.network.runtimeServices(
@@ -185,11 +182,15 @@ export class NamespaceDriver implements NodeDriver {
       ...socket,
     };
     const { quick } = this;
-    const prepare = async (disk: string, spec: NodeSpec): Promise<void> => {
+    const prepare = async (disk: string, spec: NodeSpec): Promise<readonly NodeService[]> => {
+      // A single node can be started in a sandbox that an earlier release has booted.
+      if (!hasCurrentBootScripts(this.#paths, this.#options.deployDirectory))
+        await this.#installPrograms(() => undefined);
       const ipv6 = isDualStack(ranges) ? ipv6AddressOf(spec.ip) : undefined;
       const cluster = quick === undefined ? undefined : singleNodeService(quick, { ...spec, ipv6 });
-      await prepareBoot(disk, spec, { ...options, cluster });
+      const services = await prepareBoot(disk, spec, { ...options, cluster });
       await this.network.configureNode(pathOnDisk(disk, '/etc'));
+      return services;
     };
     return this.#specs.map(
       (spec) => new NamespaceNode({ ...spec, ...socket, ranges }, this.#paths, (disk) => prepare(disk, spec)),
@@ -224,6 +225,7 @@ export class NamespaceDriver implements NodeDriver {
   async replaceFormerScripts(): Promise<void> {
     if (this.#sandboxPid === undefined || binFiles.scripts.existsIn(this.#paths.bin)) return;
     await installScripts(this.#paths, this.#options.deployDirectory);
+    await installServiceCommands(this.#paths, this.#options.bundle);
     await Promise.all(this.nodes().map((node) => node.relinkScripts()));
   }
 

@@ -4,12 +4,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
+import { builtInServices } from '../../../systemd/units/names.ts';
 import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { ClusterError, notRunningError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { writeFileCommand } from '../../host/remote-node.ts';
 import { checkResult, exitCodeOf, runCommand } from '../../host/run-command.ts';
-import { hostnameOfNode, ipv6AddressOf, type NodeSpec, nodeServiceNames } from '../../contracts/topology.ts';
+import { hostnameOfNode, ipv6AddressOf, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
 import { bootNode, killNode } from './boot.ts';
 import { isNodePaused, pauseNode, resumeNode } from './pause-node.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
@@ -77,13 +78,13 @@ export class NamespaceNode implements ClusterNode {
   readonly sharesDisk = true;
   readonly #paths: SandboxPaths;
   readonly #ranges: ClusterRanges;
-  readonly #prepareBoot: (disk: string) => Promise<void>;
+  readonly #prepareBoot: (disk: string) => Promise<readonly NodeService[]>;
   readonly criSocket?: string;
   #booting: Promise<void> = Promise.resolve();
   constructor(
     spec: NodeSpec & Pick<ClusterNode, 'criSocket'> & { readonly ranges?: ClusterRanges },
     paths: SandboxPaths,
-    prepareBoot: (disk: string) => Promise<void>,
+    prepareBoot: (disk: string) => Promise<readonly NodeService[]>,
   ) {
     this.name = spec.name;
     this.hostname = spec.hostname;
@@ -229,7 +230,7 @@ export class NamespaceNode implements ClusterNode {
     if (missing.length > 0)
       await this.#run(pids, ['tee', '--append', '/etc/hosts'], { input: `${missing.join('\n')}\n` });
     const services = this.pathFromHere('/run/services');
-    const wanted = nodeServiceNames.filter(
+    const wanted = builtInServices.filter(
       (name) => existsSync(path.join(services, name)) && !existsSync(path.join(services, name, 'stopped')),
     );
     if (wanted.length > 0) await this.#run(pids, ['systemctl', 'start', ...wanted]);
@@ -274,7 +275,7 @@ export class NamespaceNode implements ClusterNode {
     const sandbox = this.#sandboxPid;
     // Two boots must never share a disk.
     await killNode(this.#paths.root, name, sandbox);
-    await this.#prepareBoot(this.#disk);
+    const services = await this.#prepareBoot(this.#disk);
     const runInSandbox = (command: readonly string[]): Promise<string> => this.#mustRun([sandbox], command);
     await bootNode({
       paths: this.#paths,
@@ -283,7 +284,9 @@ export class NamespaceNode implements ClusterNode {
       ip,
       ranges: this.#ranges,
       sandbox,
+      services,
       runInSandbox,
+      runOnNode: (pid, command) => this.#mustRun([sandbox, pid], command),
     });
   }
 

@@ -23,7 +23,7 @@ const paths = sandboxPathsOf(stateDirectory);
 // Without services: no container runtime starts.
 const [one, two] = [1, 2].map(
   (n) =>
-    new NamespaceNode({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve()),
+    new NamespaceNode({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve([])),
 ) as [NamespaceNode, NamespaceNode];
 
 async function on(node: NamespaceNode, script: string): Promise<string> {

@@ -21,7 +21,7 @@ testWith(rootUser, namespacesDriver, installed('tini-static'))(
     mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
     const paths = sandboxPathsOf(stateDirectory);
     const node = new NamespaceNode({ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }, paths, () =>
-      Promise.resolve(),
+      Promise.resolve([]),
     );
     try {
       await expect(node.setLink(false)).rejects.toThrow('the cluster is not running');

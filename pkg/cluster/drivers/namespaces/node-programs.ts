@@ -10,7 +10,7 @@ import { removePath } from '../../host/removal.ts';
 import type { SandboxPaths } from '../../host/sandbox-process.ts';
 import { linkOrCopy } from '../../images/oci/oci-layout.ts';
 import { provideNodeCommands } from '../../rootfs/bundle-files.ts';
-import { binFiles, bundleCommands, markerTool, toolCommands } from '../../state/layout.ts';
+import { binFiles, bundleCommands, markerTool, serviceCommands, toolCommands } from '../../state/layout.ts';
 import { hasText } from '../../state/stored-file.ts';
 import { startScript } from './start-script.ts';
 
@@ -19,6 +19,13 @@ async function writeScript(file: string, text: string): Promise<void> {
   if (hasText(file, text)) return;
   await mkdir(path.dirname(file), { recursive: true });
   await replaceFile(file, text, { mode: 0o755 });
+}
+
+/** Whether the cluster's copy of deploy/node boots a node in the way that this release expects. */
+export function hasCurrentBootScripts({ scripts }: SandboxPaths, deployDirectory: string): boolean {
+  return ['init-node.sh', 'services/boot.sh'].every((name) =>
+    hasText(path.join(scripts, name), readFileSync(path.join(deployDirectory, 'node', name), 'utf8')),
+  );
 }
 
 /** Copies deploy/node, and links its tools into the nodes' PATH. */
@@ -40,6 +47,12 @@ export async function installScripts({ bin, scripts }: SandboxPaths, deployDirec
     await symlink(linkOf(name), `${tool}.new`);
     await rename(`${tool}.new`, tool);
   }
+}
+
+/** Gives the nodes a systemctl that fits their new scripts, while their other commands stay at an earlier release. */
+export async function installServiceCommands({ bin, scripts }: SandboxPaths, bundle: string): Promise<void> {
+  await linkOrCopy(bundle, binFiles.bundle.pathIn(scripts));
+  await finishAll(serviceCommands.map((name) => writeScript(path.join(bin, name), startScript(bin, name, scripts))));
 }
 
 /** Gives the nodes the commands of a build. */

@@ -8,9 +8,11 @@ import { serviceUnitText } from '../../config/service-unit.ts';
 import { rejectHostLinks } from './host-links.ts';
 import { isControlPlane, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
 import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
-import { shellQuote } from '../../../base/shell/quote.ts';
+import { generatedUnitPath } from '../../../systemd/units/install.ts';
+import type { ClusterNode } from '../../contracts/node.ts';
+import { checkResult } from '../../host/run-command.ts';
 import { disableDiskEviction } from '../../migration/node-disks.ts';
-import { bootFiles, pathOnDisk } from '../../state/node-disk.ts';
+import { pathOnDisk } from '../../state/node-disk.ts';
 
 export const containerd: NodeService = { name: 'containerd' };
 
@@ -28,8 +30,6 @@ const keepalived: NodeService = {
 };
 
 export interface BootOptions {
-  /** deploy/node */
-  readonly scripts: string;
   /** Undefined if the control plane has only one node. */
   readonly sharedAddress: string | undefined;
   /** The services of the container runtime. */
@@ -40,10 +40,13 @@ export interface BootOptions {
   readonly hasCgroups: boolean;
 }
 
-/** Returns the command that gives a running node a new unit for a service, and restarts the service. */
-export function replaceServiceCommand(scripts: string, service: NodeService): readonly string[] {
-  // In its own session, so that an interruption cannot leave the service stopped.
-  return ['setsid', '-w', path.join(scripts, 'services/replace.sh'), service.name, serviceUnitText(service)];
+/** Gives a running node a new unit for a service that has a command, and restarts the service. */
+export async function replaceService(node: ClusterNode, service: NodeService): Promise<void> {
+  await node.writeFile(generatedUnitPath(service.name), serviceUnitText(service));
+  for (const args of [['daemon-reload'], ['restart', service.name]]) {
+    const command = ['systemctl', ...args];
+    checkResult(command, await node.exec(command));
+  }
 }
 
 /** Whether a process with this /proc/PID/status has CAP_SYS_RESOURCE, without which no OOM score can be lowered. */
@@ -62,9 +65,9 @@ function runtimeConfig({ hasCgroups }: BootOptions): string {
   });
 }
 
-/** Writes a stopped node's configuration and services to its disk. */
-export async function prepareBoot(disk: string, node: NodeSpec, options: BootOptions): Promise<void> {
-  const { scripts, sharedAddress, runtime, criSocket } = options;
+/** Writes a stopped node's configuration to its disk, and returns its services. */
+export async function prepareBoot(disk: string, node: NodeSpec, options: BootOptions): Promise<readonly NodeService[]> {
+  const { sharedAddress, runtime, criSocket } = options;
   await rejectHostLinks(disk);
   const shares = sharedAddress !== undefined && isControlPlane(node);
   const settings: Readonly<Record<string, string | false>> = {
@@ -83,7 +86,5 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   await disableDiskEviction(disk);
   const programs =
     options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
-  const units = [...runtime, ...programs].flatMap((service) => [service.name, serviceUnitText(service)]);
-  const command = [path.join(scripts, 'services/boot.sh'), ...units];
-  await writeFile(bootFiles.services.pathIn(disk), `${command.map(shellQuote).join(' ')}\n`);
+  return [...runtime, ...programs];
 }

@@ -1,11 +1,13 @@
 import { shellQuote } from '../../../base/shell/quote.ts';
+import { scriptsVariable } from '../../../systemd/command.ts';
+import { binFiles, serviceCommands } from '../../state/layout.ts';
 
 /**
  * Returns a script that starts a command from its own bundle, if there is one. The process gets the command's name, so
  * that "pidof kubelet" finds it. On the host, and on nodes that release 1.36.0 booted, the script uses the host's
  * Node.js.
  */
-export function startScript(bin: string, name: string): string {
+export function startScript(bin: string, name: string, bundles = bin): string {
   // deploy/images/coxswain.sh explains these settings.
   const [malloc, flags] =
     name === 'kubelet'
@@ -16,10 +18,12 @@ export function startScript(bin: string, name: string): string {
       : ['', ''];
   // A drop-in of services.ts sets this variable.
   const nodeFlags = name === 'kubelet' ? ' $KUBELET_ROOTLESS_ARGS' : '';
+  const usesServices = name === 'kubeadm' || serviceCommands.includes(name);
+  const scripts = usesServices ? ` ${scriptsVariable}=${shellQuote(binFiles.scripts.pathIn(bin))}` : '';
   return `#!/bin/bash
-export MALLOC_ARENA_MAX=1${malloc}
-${name === 'coxswain' ? '' : `set -- ${name} "$@"${nodeFlags}\n`}program=${shellQuote(`${bin}/programs/start.cjs`)}
-[ -e "$program" ] || program=${shellQuote(`${bin}/coxswain.cjs`)}
+export MALLOC_ARENA_MAX=1${malloc}${scripts}
+${name === 'coxswain' ? '' : `set -- ${name} "$@"${nodeFlags}\n`}program=${shellQuote(`${bundles}/programs/start.cjs`)}
+[ -e "$program" ] || program=${shellQuote(`${bundles}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=
 [ -e "$node" ] || node=${shellQuote(process.execPath)}

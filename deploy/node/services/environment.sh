@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
-# The syntax of values in unit files: quoted words, specifiers, time spans, variables and environment files.
+# Reads environment files, and expands the variables of a command. As under systemd, this happens at each start.
 
 variable_name='[A-Za-z_][A-Za-z_0-9]*'
 
@@ -34,47 +34,6 @@ split_words() {
   done
   [ -z "$in_word" ] || words+=("$word")
   [ -z "$quote" ]
-}
-
-# expand_specifiers TEXT: sets $expanded. Fails for a specifier other than %%, %n, %N and %H.
-expand_specifiers() {
-  local rest=$1
-  expanded=''
-  while [[ $rest == *%?* ]]; do
-    expanded+=${rest%%%*}
-    rest=${rest#*%}
-    case $rest in
-      %*) expanded+=% ;;
-      n*) expanded+=$name.service ;;
-      N*) expanded+=$name ;;
-      H*) expanded+=$HOSTNAME ;;
-      [[:alnum:]]*) return 1 ;;
-      *) expanded+=%${rest:0:1} ;;
-    esac
-    rest=${rest:1}
-  done
-  expanded+=$rest
-}
-
-# parse_time_span TEXT: sets $span_ms from a value such as "10", "0.5s" or "1min 30s".
-parse_time_span() {
-  local rest=$1 unit_ms fraction part='^([0-9]+)(\.([0-9]+))? *([a-z]*) *'
-  span_ms=0
-  [ "$rest" != infinity ] || rest=9999d
-  while [[ $rest =~ $part ]]; do
-    case ${BASH_REMATCH[4]} in
-      ms | msec) unit_ms=1 ;;
-      '' | s | sec | second | seconds) unit_ms=1000 ;;
-      m | min | minute | minutes) unit_ms=60000 ;;
-      h | hr | hour | hours) unit_ms=3600000 ;;
-      d | day | days) unit_ms=86400000 ;;
-      *) return 1 ;;
-    esac
-    fraction=${BASH_REMATCH[3]}000
-    span_ms=$((span_ms + 10#${BASH_REMATCH[1]}${fraction:0:3} * unit_ms / 1000))
-    rest=${rest:${#BASH_REMATCH[0]}}
-  done
-  [[ -n $1 && -z $rest ]]
 }
 
 # parse_command LINE: sets $prefixes, such as the "-" that ignores a failure, and $words.

@@ -1,0 +1,121 @@
+import { type DirectiveName, directives, findDirective } from './directives.ts';
+import { expandSpecifiers, isAssignment, parseCommand, splitWords } from './syntax.ts';
+import { isMask, type UnitFile } from './unit-files.ts';
+
+/** A service's files, and the settings that result from them. */
+export interface Unit {
+  /** Without ".service". */
+  readonly name: string;
+  readonly loadState: 'loaded' | 'not-found' | 'masked' | 'bad-setting';
+  /** The main file, followed by the drop-ins. */
+  readonly files: readonly UnitFile[];
+  readonly settings: Readonly<Partial<Record<DirectiveName, readonly string[]>>>;
+  readonly warnings: readonly string[];
+}
+
+/** Returns the value of a directive that is not a list, or else its default or ''. */
+export function setting(unit: Unit, directive: DirectiveName): string {
+  const fallback = directive === 'Description' ? `${unit.name}.service` : directives[directive].default;
+  return unit.settings[directive]?.at(-1) ?? fallback ?? '';
+}
+
+export function settingList(unit: Unit, directive: DirectiveName): readonly string[] {
+  return unit.settings[directive] ?? [];
+}
+
+interface Statement {
+  readonly text: string;
+  /** "FILE:LINE" */
+  readonly location: string;
+}
+
+/** Drops comments and empty lines, and joins the lines that end with a backslash. */
+function* statements(file: UnitFile): Generator<Statement> {
+  // `trim` also removes a byte order mark. The empty line ends a continuation at the end of the file.
+  const lines = [...file.text.replaceAll('\0', '\n').split(/\r\n?|\n/), ''].map((line) => line.trim());
+  let start = '';
+  for (const [index, line] of lines.entries()) {
+    if (/^[#;]/.test(line)) continue;
+    if (line.replaceAll('\\\\', '').endsWith('\\')) {
+      start += `${line.slice(0, -1)} `;
+      continue;
+    }
+    const text = `${start}${line}`.trim();
+    start = '';
+    if (text !== '') yield { text, location: `${file.path}:${index + 1}` };
+  }
+}
+
+function commandError(line: string): string | undefined {
+  if (!splitWords(line).isBalanced) return `Unbalanced quoting: ${line}`;
+  const { prefixes, program } = parseCommand(line);
+  const isRelativePath = program.indexOf('/') > 0;
+  if (program === '' || isRelativePath) return `Neither a valid executable name nor an absolute path: ${program}`;
+  return /[@:]/.test(prefixes) ? 'The prefixes "@" and ":" are not supported on this node.' : undefined;
+}
+
+function environmentWarnings(line: string): readonly string[] {
+  const { words, isBalanced } = splitWords(line);
+  const invalidWords = words.filter((word) => !isAssignment(word));
+  const warnings = invalidWords.map((word) => `Invalid environment assignment, ignoring: ${word}`);
+  return isBalanced ? warnings : [...warnings, `Invalid syntax, ignoring: ${line}`];
+}
+
+function startCommandsError(unit: Unit): string | undefined {
+  const { length } = settingList(unit, 'ExecStart');
+  if (length === 0) return 'Service has no ExecStart=, ExecStop=, or SuccessAction=. Refusing.';
+  if (length === 1 || setting(unit, 'Type') === 'oneshot') return undefined;
+  return 'Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services. Refusing.';
+}
+
+interface Draft extends Unit {
+  loadState: Unit['loadState'];
+  readonly settings: Partial<Record<DirectiveName, readonly string[]>>;
+  readonly warnings: string[];
+}
+
+/** Applies "KEY=VALUE", and returns the warnings about it. */
+function applyAssignment(draft: Draft, section: string, text: string, hostname: string): readonly string[] {
+  const separator = text.indexOf('=');
+  if (section === '') return ['Assignment outside of section. Ignoring.'];
+  if (separator < 1) return ["Missing '=', ignoring line."];
+  const key = text.slice(0, separator).trim();
+  const rawValue = text.slice(separator + 1).trim();
+  const directive = findDirective(section, key);
+  if (directive === undefined) return [`${key}= in section [${section}] is not supported on this node, ignoring.`];
+  if (rawValue === '') {
+    draft.settings[directive] = [];
+    return [];
+  }
+  const expanded = expandSpecifiers(rawValue, draft.name, hostname);
+  const value = expanded === undefined ? undefined : directives[directive].normalize(expanded, draft.name);
+  if (value === undefined) return [`${key}=${rawValue} is invalid or not supported on this node, ignoring.`];
+  draft.settings[directive] = [...settingList(draft, directive), value];
+  if (directive === 'Environment') return environmentWarnings(value);
+  const error = directive.startsWith('Exec') ? commandError(value) : undefined;
+  if (error === undefined) return [];
+  draft.loadState = 'bad-setting';
+  return [error];
+}
+
+function applyFile(draft: Draft, file: UnitFile, hostname: string): void {
+  let section = '';
+  for (const { text, location } of statements(file)) {
+    if (/^\[.*\]$/.test(text)) {
+      section = text.slice(1, -1);
+      continue;
+    }
+    const warnings = applyAssignment(draft, section, text, hostname);
+    draft.warnings.push(...warnings.map((warning) => `${location}: ${warning}`));
+  }
+}
+
+export function parseUnit(name: string, files: readonly UnitFile[], hostname: string): Unit {
+  const draft: Draft = { name, loadState: 'loaded', files, settings: {}, warnings: [] };
+  if (files[0] === undefined) return { ...draft, loadState: 'not-found' };
+  if (isMask(files[0])) return { ...draft, loadState: 'masked' };
+  for (const file of files) applyFile(draft, file, hostname);
+  const error = files.find((file) => file.readError !== undefined)?.readError ?? startCommandsError(draft);
+  if (error === undefined) return draft;
+  return { ...draft, loadState: 'bad-setting', warnings: [...draft.warnings, `${name}.service: ${error}`] };
+}
