@@ -56,7 +56,16 @@ export async function createCa(
   notAfterMs: number,
   keyAlgorithm: KeyAlgorithm = 'ECDSA-P256',
 ): Promise<KeyPair> {
-  const { publicKey, privateKey } = await generateKeys(keyAlgorithm);
+  return certifyCaKeys(commonName, notBeforeMs, notAfterMs, await generateKeys(keyAlgorithm));
+}
+
+/** Creates a self-signed CA for existing keys. */
+export function certifyCaKeys(
+  commonName: string,
+  notBeforeMs: number,
+  notAfterMs: number,
+  { publicKey, privateKey }: KeyObjects,
+): KeyPair {
   const name = writeSubject({ commonName });
   const key = publicKeyInfo(publicKey);
   const id = keyId(key);

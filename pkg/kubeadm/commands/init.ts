@@ -7,13 +7,13 @@ import { apiVersion } from '../config/kinds.ts';
 import { initSettings, withSkippedAddOns, type InitSettings } from '../config/load.ts';
 import type { ConfigDocument } from '../config/read-documents.ts';
 import type { InitContext } from '../init/init-context.ts';
-import { initPhases, showDryRun } from '../init/init-phases.ts';
+import { initPhases, prepareControlPlaneKeys, showDryRun } from '../init/init-phases.ts';
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../node/progress.ts';
 import { runPhases, runPhasesOverlapping } from '../phases/phase.ts';
 import { newCertificateKey } from '../cluster/certificate-copies.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ignoredChecks } from '../preflight/run-checks.ts';
-import { caKeyAlgorithm } from '../pki/key-algorithms.ts';
+import { formerKeyAlgorithm } from '../pki/key-algorithms.ts';
 import type { Invocation } from './invocation.ts';
 import { configDocuments, given, GivenOptions } from './config-source.ts';
 import type { OptionName } from './options.ts';
@@ -64,8 +64,8 @@ export function initDocuments(options: GivenOptions): readonly ConfigDocument[] 
 function comparable({ init, cluster, kubelet, proxy }: InitSettings): JsonObject {
   const { nodeRegistration, localAPIEndpoint } = init;
   const { ignorePreflightErrors: _, ...registration } = nodeRegistration;
-  // 2.2.0 and earlier releases recorded the CAs' algorithm, which was their default for all certificates.
-  const recorded = { ...cluster, encryptionAlgorithm: caKeyAlgorithm(cluster) };
+  // 2.4.0 and earlier releases recorded this algorithm, and their runs can be resumed too.
+  const recorded = { ...cluster, encryptionAlgorithm: formerKeyAlgorithm(cluster) };
   return JSON.parse(
     JSON.stringify({ registration, localAPIEndpoint, cluster: recorded, kubelet, proxy }),
   ) as JsonObject;
@@ -139,6 +139,7 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
 export async function runInit(invocation: Invocation): Promise<void> {
   const context = await initContext(invocation);
   printLine(`[init] Using Kubernetes version: ${context.settings.cluster.kubernetesVersion}`);
+  prepareControlPlaneKeys(context);
   // A dry run prints objects and files in the order in which they are written.
   const run = context.dryRun ? runPhases : runPhasesOverlapping;
   try {

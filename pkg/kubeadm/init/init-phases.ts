@@ -28,7 +28,7 @@ import {
   ensureCa,
   ensureLeaf,
   ensureServiceAccountKeys,
-  prepareServiceAccountKeys,
+  missingKeyCount,
   leafCertificates,
   neededRows,
   type CertificateContext,
@@ -37,6 +37,7 @@ import { beginKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { initChecks, isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
+import { prepareKeys } from '../pki/prepared-keys.ts';
 import type { InitContext } from './init-context.ts';
 import { showJoinCommand } from './show-join-command.ts';
 
@@ -44,6 +45,12 @@ export type InitPhase = Phase<InitContext>;
 
 function certificateContext({ files, clock, printLine }: InitContext): CertificateContext {
   return { files, nowMs: clock.nowMs(), printLine };
+}
+
+/** Starts generating the keys without which the control plane cannot start. */
+export function prepareControlPlaneKeys({ node, files }: InitContext): void {
+  const missingKubeconfigs = kubeconfigRows.filter((row) => row.isForUser !== true && !files.exists(row.file));
+  prepareKeys(node.cluster, missingKeyCount(node.cluster, files) + missingKubeconfigs.length);
 }
 
 const preflight: InitPhase = {
@@ -67,7 +74,7 @@ const certs: InitPhase = {
   description: 'Generate certificates',
   run: ({ node, files, printLine }) => {
     printLine(`[certs] Using certificateDir folder "${node.cluster.certificatesDir}"`);
-    prepareServiceAccountKeys(node.cluster, files);
+    prepareKeys(node.cluster, missingKeyCount(node.cluster, files));
   },
   phases: [
     ...caSpecs.map(

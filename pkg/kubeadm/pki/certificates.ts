@@ -4,15 +4,15 @@ import { firstCertificate, parseCertificates } from '../../base/crypto/parse-cer
 import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { parseIp } from '../../base/ip-address.ts';
-import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
-import { generateKeys, privateKeyPem, type KeyObjects } from '../../pki/keys.ts';
+import { certifyCaKeys, certifyKeys, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
+import { privateKeyPem } from '../../pki/keys.ts';
 import { hostMismatch } from '../../pki/server-checks.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { kubeletClientUser } from '../config/constants.ts';
-import { caKeyAlgorithm, componentKeyAlgorithm } from './key-algorithms.ts';
+import { prepareKeys, takeKeys } from './prepared-keys.ts';
 
 /** Certificates are backdated by five minutes, because the clock of a joining node may be behind. */
 const earlyMs = 300_000;
@@ -207,7 +207,7 @@ export async function ensureCa(
   }
   printLine(`[certs] Generating "${row.base}" certificate and key`);
   const endMs = nowMs + parseDurationMs(cluster.caCertificateValidityPeriod);
-  await writePair(files, path, await createCa(row.commonName, nowMs - earlyMs, endMs, caKeyAlgorithm(cluster)));
+  await writePair(files, path, certifyCaKeys(row.commonName, nowMs - earlyMs, endMs, await takeKeys(cluster)));
 }
 
 /**
@@ -244,8 +244,8 @@ export async function ensureLeaf(
     printLine(
       `[certs] ${row.base} serving cert is signed for DNS names [${request.dnsNames.join(' ')}] and IPs [${(request.ipAddresses ?? []).join(' ')}]`,
     );
-  const terms = { ...leafLifetime(node.cluster, nowMs), keyAlgorithm: componentKeyAlgorithm(node.cluster, authority) };
-  await writePair(files, path, await createCertificate(authority, { ...request, ...terms }));
+  const terms = { ...request, ...leafLifetime(node.cluster, nowMs) };
+  await writePair(files, path, certifyKeys(authority, terms, await takeKeys(node.cluster)));
 }
 
 /** Returns why a user-provided certificate is unusable. Intermediate CAs follow the certificate in its file. */
@@ -273,19 +273,10 @@ function missingName({ certPem }: KeyPair, request: LeafRequest): string | undef
   return hosts.find((host) => !host.startsWith('*') && hostMismatch(certificate, host) !== undefined);
 }
 
-/** By the configuration that they were generated for. */
-const preparedTokenKeys = new WeakMap<ClusterConfiguration, Promise<KeyObjects>>();
-
-/**
- * Starts generating the service account key in the background. The search for primes takes longer than all the
- * certificates, which are generated in the meantime.
- */
-export function prepareServiceAccountKeys(cluster: ClusterConfiguration, files: CertificateContext['files']): void {
-  if (preparedTokenKeys.has(cluster) || files.exists(`${cluster.certificatesDir}/sa.key`)) return;
-  const keys = generateKeys(cluster.encryptionAlgorithm);
-  preparedTokenKeys.set(cluster, keys);
-  // The error is thrown where the key is awaited.
-  keys.catch(() => undefined);
+/** Counts the keys that the certificate directory still needs. */
+export function missingKeyCount(cluster: ClusterConfiguration, files: NodeFiles): number {
+  const certificates = neededRows([...caSpecs, ...leafCertificates], cluster).map(({ base }) => `${base}.crt`);
+  return [...certificates, 'sa.key'].filter((file) => !files.exists(`${cluster.certificatesDir}/${file}`)).length;
 }
 
 /** Generates the key pair that signs service account tokens, unless it exists. */
@@ -296,8 +287,7 @@ export async function ensureServiceAccountKeys(
   const path = `${cluster.certificatesDir}/sa`;
   if (!files.exists(`${path}.key`)) {
     printLine('[certs] Generating "sa" key and public key');
-    const { privateKey } = await (preparedTokenKeys.get(cluster) ?? generateKeys(cluster.encryptionAlgorithm));
-    preparedTokenKeys.delete(cluster);
+    const { privateKey } = await takeKeys(cluster);
     await files.write(`${path}.key`, privateKeyPem(privateKey));
   } else printLine('[certs] Using the existing "sa" key');
   if (!files.exists(`${path}.pub`)) {
@@ -308,7 +298,7 @@ export async function ensureServiceAccountKeys(
 
 /** Ensures all CAs, certificates and keys of a node that joins the control plane. */
 export async function ensureCertificates(node: ControlPlaneNode, context: CertificateContext): Promise<void> {
-  prepareServiceAccountKeys(node.cluster, context.files);
+  prepareKeys(node.cluster, missingKeyCount(node.cluster, context.files));
   for (const row of neededRows(caSpecs, node.cluster)) await ensureCa(row, node.cluster, context);
   for (const row of neededRows(leafCertificates, node.cluster))
     await ensureLeaf(row, node, context, { isJoining: true });

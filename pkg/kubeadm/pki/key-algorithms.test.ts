@@ -1,12 +1,10 @@
 import { createPrivateKey } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { createCa } from '../../pki/certificates.ts';
 import { parseCluster } from '../cluster/session.ts';
 import { clusterText } from '../config/print.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { createFixture, nodeOf, settingsOf, startMs, type NodeFixture } from '../testing/fixture.ts';
-import { caSpecs, ensureCa, type CaSpec } from './certificates.ts';
-import { componentKeyAlgorithm } from './key-algorithms.ts';
+import { caSpecs, ensureCa, ensureCertificates, leafCertificates, type CaSpec } from './certificates.ts';
 import { contextInUse } from './kubeconfig-file.ts';
 import { ensureKubeconfig, kubeconfigRows } from './kubeconfigs.ts';
 import { renewableRows, renewCertificate, type RenewableRow } from './renew.ts';
@@ -28,7 +26,7 @@ async function keyTypeIn(file: string): Promise<string | undefined> {
 test.each([
   ['admin', '', 'rsa'],
   ['super-admin', '', 'rsa'],
-  ['scheduler', '', 'ec'],
+  ['scheduler', '', 'rsa'],
   ['admin', 'encryptionAlgorithm: ECDSA-P256', 'ec'],
   ['admin', 'featureGates: {PublicKeysECDSA: true}', 'ec'],
 ])(
@@ -48,12 +46,33 @@ test.each([
   60_000,
 );
 
-test('components get RSA keys if a file asks for them, or if the CA has one', async () => {
-  const ecdsaCa = await createCa('kubernetes', 0, startMs);
-  const rsaCa = await createCa('kubernetes', 0, startMs, 'RSA-2048');
-  const { cluster } = configured('encryptionAlgorithm: RSA-2048');
-  const stored = parseCluster(clusterText(cluster));
-  expect(componentKeyAlgorithm(cluster, ecdsaCa)).toBe('RSA-2048');
-  expect(componentKeyAlgorithm(stored, rsaCa)).toBe('RSA-2048');
-  expect(componentKeyAlgorithm(stored, ecdsaCa)).toBe('ECDSA-P256');
+test('by default, all keys are RSA-2048, and no two are the same', async () => {
+  await ensureCertificates(configured(''), { ...fixture.context, nowMs: startMs });
+  const names = ['sa', ...[...caSpecs, ...leafCertificates].map(({ base }) => base)];
+  const keys = await Promise.all(names.map((name) => fixture.files.read(`/etc/kubernetes/pki/${name}.key`)));
+  for (const key of keys) expect(createPrivateKey(key).asymmetricKeyDetails?.modulusLength).toBe(2048);
+  expect(new Set(keys).size).toBe(names.length);
 }, 60_000);
+
+test.each([
+  ['the default gives a component an RSA key', '', '', 'rsa'],
+  ["a renewal keeps a component's ECDSA key type", 'encryptionAlgorithm: ECDSA-P256', '', 'ec'],
+  [
+    'a renewal follows a file that names RSA',
+    'encryptionAlgorithm: ECDSA-P256',
+    'encryptionAlgorithm: RSA-2048',
+    'rsa',
+  ],
+])(
+  'with an ECDSA CA, %s',
+  async (_, atCreation, atRenewal, type) => {
+    const context = { ...fixture.context, nowMs: startMs };
+    const row = kubeconfigRows.find(({ name }) => name === 'scheduler')!;
+    await ensureCa(caSpecs[0] as CaSpec, configured('encryptionAlgorithm: ECDSA-P256').cluster, context);
+    await ensureKubeconfig(row, configured(atCreation), context);
+    const renewable = renewableRows.find(({ name }) => name === 'scheduler.conf')!;
+    await renewCertificate(renewable, configured(atRenewal).cluster, context);
+    expect(await keyTypeIn(row.file)).toBe(type);
+  },
+  60_000,
+);

@@ -1,13 +1,14 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { parseCertificates } from '../../base/crypto/parse-certificates.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { certifyKeys, type KeyPair } from '../../pki/certificates.ts';
 import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { adminGroup, kubeadmPaths } from '../config/constants.ts';
 import { leafLifetime, readCa, type CertificateContext } from './certificates.ts';
-import { componentKeyAlgorithm } from './key-algorithms.ts';
+import { takeKeys } from './prepared-keys.ts';
+import { generateKeys } from '../../pki/keys.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 
 export type KubeconfigCredential =
@@ -160,15 +161,14 @@ export async function beginKubeconfig(
   printLine(`[kubeconfig] Writing "${file.slice(file.lastIndexOf('/') + 1)}" kubeconfig file`);
   const { clusterName, encryptionAlgorithm } = node.cluster;
   const user = row.user(node);
-  const written = createCertificate(authority, {
-    commonName: user,
-    organizations: row.organizations,
-    usages: ['client auth'],
-    keyAlgorithm: row.isForUser === true ? encryptionAlgorithm : componentKeyAlgorithm(node.cluster, authority),
-    ...leafLifetime(node.cluster, nowMs),
-  }).then((certificate) =>
-    files.write(file, kubeconfig(clusterName, server, authority.certPem, user, { certificate })),
-  );
+  const subject = { commonName: user, organizations: row.organizations };
+  const request = { ...subject, usages: ['client auth'], ...leafLifetime(node.cluster, nowMs) } as const;
+  // The prepared keys are for the components, which cannot start without them.
+  const pendingKeys = row.isForUser === true ? generateKeys(encryptionAlgorithm) : takeKeys(node.cluster);
+  const written = pendingKeys.then((keys) => {
+    const certificate = certifyKeys(authority, request, keys);
+    return files.write(file, kubeconfig(clusterName, server, authority.certPem, user, { certificate }));
+  });
   return { written };
 }
 
