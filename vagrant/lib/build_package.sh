@@ -36,7 +36,7 @@ if ! command -v debootstrap > /dev/null || ! command -v gpg > /dev/null || ! com
 fi
 trap 'rm -rf --one-file-system "$build"' EXIT
 rm -rf --one-file-system "$build"; mkdir -p "$source"
-tar -C "$source" --no-same-owner -xzf "$here/coxswain-source.tar.gz"
+tar -C "$source" --no-same-owner --touch -xzf "$here/coxswain-source.tar.gz"
 # A private mount namespace ensures that no mount outlives the build.
 unshare --mount --propagation private -- bash "$0" --in-namespace
 mv "$source"/dist/package/coxswain_*.deb "$here/coxswain.deb"

@@ -11,6 +11,8 @@ module HostCheck
   Problem = Struct.new(:cause, :fix)
   VBOX_CONF = '/etc/vbox/networks.conf'.freeze
   VBOX_RANGES = [IPAddr.new('192.168.56.0/21')].freeze
+  # The first release of Vagrant that supports each series of VirtualBox.
+  VAGRANT_FOR_VBOX = { '7.2' => '2.4.9', '7.1' => '2.4.2', '7.0' => '2.3.2' }.freeze
 
   module_function
 
@@ -20,9 +22,18 @@ module HostCheck
     found + (provider == 'libvirt' ? kvm_problems(facts, emulation) : virtualbox_problems(facts, provider))
   end
 
+  # Returns "vagrant up" with a variable, for the host's shells.
+  def command_with(facts, name, value)
+    posix = "#{name}=#{value} vagrant up"
+    return posix unless facts.system == 'windows'
+
+    ["#{posix} (Git Bash)", "$env:#{name}='#{value}'; vagrant up (PowerShell)",
+     "set \"#{name}=#{value}\" && vagrant up (cmd)"].join("\n        or ")
+  end
+
   def network_problems(facts, provider, net)
     name, = facts.networks&.find { |_, range| range.include?(IPAddr.new("#{net}.10")) }
-    elsewhere = 'choose another network: NETWORK=192.168.56 vagrant up'
+    elsewhere = "choose another network: #{command_with(facts, 'NETWORK', net == '192.168.56' ? '192.168.57' : '192.168.56')}"
     found = []
     if name
       found << Problem.new("the host's network on #{name} overlaps the VMs' addresses #{net}.x", elsewhere)
@@ -46,7 +57,7 @@ module HostCheck
     return [] if facts.free_mb.nil? || needed <= facts.free_mb
 
     [Problem.new("the VMs need #{needed} MB of memory, and #{facts.free_mb} MB are free",
-                 'close other applications, or use fewer workers: WORKERS=1 vagrant up')]
+                 "close other applications, or use fewer workers: #{command_with(facts, 'WORKERS', 1)}")]
   end
 
   def kvm_problems(facts, emulation)
@@ -69,11 +80,23 @@ module HostCheck
       found << Problem.new('the CPU does not support virtualization (neither vmx nor svm), which VirtualBox needs',
                            'enable virtualization (VT-x, AMD-V) in the firmware')
     end
-    if facts.arm && facts.virtualbox && facts.virtualbox < Gem::Version.new('7.1')
-      found << Problem.new("VirtualBox #{facts.virtualbox} does not run on Apple Silicon", 'install VirtualBox 7.1 or newer')
+    found + version_problems(facts)
+  end
+
+  # Linux distributions adapt their Vagrant to their VirtualBox, so its version says nothing there.
+  def version_problems(facts)
+    return [] if facts.virtualbox.nil? || facts.system == 'linux'
+
+    found = []
+    virtualbox = facts.virtualbox
+    # The box needs "VBoxManage export".
+    if facts.arm && virtualbox < Gem::Version.new('7.1.6')
+      found << Problem.new("VirtualBox #{virtualbox} cannot create the VMs on an ARM host", 'install VirtualBox 7.1.6 or newer')
+      virtualbox = Gem::Version.new('7.1.6')
     end
-    if facts.arm && facts.vagrant < Gem::Version.new('2.4')
-      found << Problem.new("Vagrant #{facts.vagrant} does not support VirtualBox on Apple Silicon", 'install Vagrant 2.4 or newer')
+    series, vagrant = VAGRANT_FOR_VBOX.find { |first, _| virtualbox >= Gem::Version.new(first) }
+    if vagrant && facts.vagrant < Gem::Version.new(vagrant)
+      found << Problem.new("Vagrant #{facts.vagrant} does not support VirtualBox #{series}", "install Vagrant #{vagrant} or newer")
     end
     found
   end
@@ -95,8 +118,20 @@ module HostCheck
     machine.env.machine(name.to_sym, machine.provider_name).state.id == :running
   end
 
+  # On Windows, the installer does not add VirtualBox to the PATH.
+  def vbox_manage
+    installed = ENV.values_at('VBOX_INSTALL_PATH', 'VBOX_MSI_INSTALL_PATH').compact.flat_map { |list| list.split(';') }
+    candidates = installed.map { |directory| File.join(directory, 'VBoxManage.exe') }
+    candidates.find { |file| File.exist?(file) } || Vagrant::Util::Which.which('VBoxManage')
+  end
+
+  def vbox_output(*args)
+    program = vbox_manage
+    program ? IO.popen([program, *args], err: File::NULL, &:read).force_encoding('UTF-8').scrub : ''
+  end
+
   def facts
-    version = `VBoxManage --version 2>#{File::NULL}`[/^\d+\.\d+\.\d+/] if Vagrant::Util::Which.which('VBoxManage')
+    version = vbox_output('--version')[/^\d+\.\d+\.\d+/]
     system = Vagrant::Util::Platform
     Facts.new(system: system.windows? ? 'windows' : system.darwin? ? 'darwin' : 'linux',
               arm: arm?, virtualbox: version && Gem::Version.new(version),
@@ -128,11 +163,24 @@ module HostCheck
 
   # Returns [name, range] for the host's interfaces, except those of VirtualBox and libvirt.
   def networks
-    return nil if Vagrant::Util::Platform.windows?
+    return bridged_networks(vbox_output('list', 'bridgedifs')) if Vagrant::Util::Platform.windows?
 
     Socket.getifaddrs.select { |row| row.addr&.ipv4? && row.netmask && !row.name.match?(/\A(vboxnet|virbr|vnet|bridge1)/) }
           .map { |row| [row.name, IPAddr.new("#{row.addr.ip_address}/#{row.netmask.ip_address}")] }
   end
+
+  # Ruby has no netmasks on Windows. Vagrant looks for collisions in this list too, but only after the download.
+  def bridged_networks(listing)
+    listing.delete("\r").split("\n\n").filter_map do |block|
+      name, address, mask, status = block.scan(/^(\w+): *(.*)$/).to_h.values_at('Name', 'IPAddress', 'NetworkMask', 'Status')
+      next if status == 'Down' || name.to_s.include?('Host-Only') || [address, mask].include?('0.0.0.0')
+
+      [name, IPAddr.new("#{address}/#{mask}")]
+    rescue IPAddr::Error
+      nil
+    end
+  end
+
   LOCK = Mutex.new
 
   # Aborts "vagrant up" with the causes and fixes, and without a stack trace.

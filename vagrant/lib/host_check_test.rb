@@ -51,7 +51,24 @@ class HostCheckTest < Minitest::Test
 
   def test_apple_silicon_needs_newer_versions
     old = causes('virtualbox', system: 'darwin', arm: true, vagrant: Gem::Version.new('2.3.4'))
-    assert_equal ['VirtualBox 7.0.14 does not run on Apple Silicon', 'Vagrant 2.3.4 does not support VirtualBox on Apple Silicon'], old
+    assert_equal ['VirtualBox 7.0.14 cannot create the VMs on an ARM host', 'Vagrant 2.3.4 does not support VirtualBox 7.1'], old
+  end
+
+  def test_vagrant_must_support_the_series_of_virtualbox
+    counts = { %w[7.1.4 2.4.2] => 1, %w[7.1.6 2.4.1] => 1, %w[7.1.6 2.4.2] => 0, %w[7.2.0 2.4.8] => 1, %w[7.2.0 2.4.9] => 0 }
+    counts.each do |versions, count|
+      virtualbox, vagrant = versions.map { |version| Gem::Version.new(version) }
+      assert_equal count, causes('virtualbox', system: 'darwin', arm: true, virtualbox: virtualbox, vagrant: vagrant).size, versions
+    end
+  end
+
+  def test_windows_gets_the_hint_about_a_colliding_network
+    adapters = [%w[Cable 192.168.1.5 255.255.255.0 Down], %w[VPN 0.0.0.0 0.0.0.0 Up], ['Modem', '', '', 'Up'],
+                %w[Wi-Fi 192.168.1.23 255.255.255.0 Up]]
+    listing = adapters.map { |row| format("Name:   %s\r\nIPAddress:  %s\r\nNetworkMask: %s\r\nStatus: %s\r\n\r\n", *row) }.join
+    problem, = HostCheck.problems(facts(system: 'windows', networks: HostCheck.bridged_networks(listing)), 'virtualbox', '192.168.1', [])
+    assert_match(/network on Wi-Fi overlaps/, problem.cause)
+    assert_includes problem.fix, "$env:NETWORK='192.168.56'; vagrant up"
   end
 
   def test_apple_silicon_is_detected_under_rosetta

@@ -1,11 +1,14 @@
 require 'digest'
 require 'fileutils'
+require 'shellwords'
+require 'tmpdir'
+require_relative 'source_archive'
 
 # Uploads Coxswain's Debian package to a VM. If it has not been built, the first VM that needs it builds it, and it is
 # kept in dist/package for the others.
 class PackageProvisioner < Vagrant.plugin('2', :provisioner)
   ROOT = File.expand_path('../..', __dir__)
-  SOURCES = %w[.npmrc cmd pkg deploy package.json package-lock.json tsconfig.json LICENSE].freeze
+  PACKAGES = File.join(ROOT, 'dist/package')
   BUILDING = Mutex.new
 
   def provision
@@ -25,22 +28,33 @@ class PackageProvisioner < Vagrant.plugin('2', :provisioner)
   end
 
   def find_package
-    Dir.glob(File.join(ROOT, "dist/package/coxswain_*_#{architecture}.deb")).max_by { |file| File.mtime(file) }
+    names = Dir.glob("coxswain_*_#{architecture}.deb", base: PACKAGES)
+    names.map { |name| File.join(PACKAGES, name) }.max_by { |file| File.mtime(file) }
   end
 
   def build_package
     machine.ui.info('Package: not built yet; building it here, which takes a few minutes')
-    FileUtils.mkdir_p(File.join(ROOT, 'dist/package'))
-    source = File.join(ROOT, 'dist/package/source.tar.gz')
-    system('tar', '-C', ROOT, '-czf', source, *SOURCES, exception: true)
-    machine.communicate.upload(source, '/var/tmp/coxswain-source.tar.gz')
-    machine.communicate.upload(File.join(__dir__, 'build_package.sh'), '/var/tmp/build_package.sh')
+    upload_sources
     variables = %w[DEBIAN_MIRROR DEBIAN_SECURITY_MIRROR DEBIAN_SNAPSHOT]
-    mirrors = variables.map { |name| "#{name}='#{ENV.fetch(name, '')}'" }.join(' ')
+    mirrors = variables.map { |name| "#{name}=#{ENV.fetch(name, '').shellescape}" }.join(' ')
     machine.communicate.sudo("#{mirrors} bash /var/tmp/build_package.sh") { |_, text| machine.ui.detail(text.chomp, prefix: false) }
-    name = "coxswain_build_#{architecture}.deb"
-    machine.communicate.download('/var/tmp/coxswain.deb', File.join(ROOT, 'dist/package', name))
-    File.join(ROOT, 'dist/package', name)
+    download_package
+  end
+
+  def upload_sources
+    Dir.mktmpdir do |directory|
+      SourceArchive.write(ROOT, directory)
+      Dir.each_child(directory) { |name| machine.communicate.upload(File.join(directory, name), "/var/tmp/#{name}") }
+    end
+  end
+
+  # The next run must not take an interrupted download for the package.
+  def download_package
+    package = File.join(PACKAGES, "coxswain_build_#{architecture}.deb")
+    FileUtils.mkdir_p(PACKAGES)
+    machine.communicate.download('/var/tmp/coxswain.deb', "#{package}.part")
+    File.rename("#{package}.part", package)
+    package
   end
 end
 

@@ -44,10 +44,7 @@ module VirtualBoxBox
     end
   end
 
-  # On Windows, the installer does not add VirtualBox to the PATH.
   def manage(*args)
-    installed = ENV.values_at('VBOX_INSTALL_PATH', 'VBOX_MSI_INSTALL_PATH').compact.flat_map { |list| list.split(';') }
-    executable = installed.map { |directory| File.join(directory, 'VBoxManage.exe') }.find { |file| File.exist?(file) }
-    Tool.run(executable || 'VBoxManage', *args)
+    Tool.run(HostCheck.vbox_manage || 'VBoxManage', *args)
   end
 end

@@ -1,14 +1,15 @@
 #!/bin/bash
 # Starts the Vagrantfile's VMs under software emulation, and runs the course's steps on them. Requires root and about an
-# hour. Everything runs without an external network, and is removed afterwards.
+# hour. The VMs have no external network, and are removed afterwards.
 #
 # WORKERS=0 tests only the control plane. KEEP=1 keeps the VMs for inspection. VAGRANT_WORK is a directory with a short
 # path, which caches the image.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 here=$PWD/test/platforms/vagrant work=${VAGRANT_WORK:-${VAGRANT_LAB:-/tmp/coxswain-vagrant}} workers=${WORKERS:-2}
+clone="$work/My Projects/coxswain"
 source test/platforms/steps.sh
-export EMULATION=1 IMAGE_MIRROR=http://127.0.0.1:8099 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$PWD/vagrant
+export EMULATION=1 IMAGE_MIRROR=http://127.0.0.1:8099 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$clone/vagrant
 export KUBECONFIG=$work/state/kubeconfig
 # The VMs start one at a time, because they share the CPUs that emulate them.
 export VAGRANT_NO_PARALLEL=1
@@ -27,8 +28,8 @@ finish() {
   summarize
 }
 
-package() { node dist/coxswain/start.cjs cluster images; deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package; }
-image() { "$here/make-image.sh" "$work" dist/package/coxswain_*_amd64.deb; }
+package() { rm -rf "$clone" && "$here/windows-clone.sh" "$clone" && node dist/coxswain/start.cjs cluster images; }
+image() { "$here/make-image.sh" "$work" "$clone/dist/package/coxswain_build_amd64.deb"; }
 start_libvirt() {
   "$here/fetch-qemu.sh" "$work/lab/qemu"
   "$here/libvirt.sh" start "$work/lab"
@@ -39,7 +40,10 @@ start_libvirt() {
   rm -rf "$work"/lab/lib/images/*_box_image_* "$work/lab/home/.vagrant.d/boxes"
   in_libvirt virsh pool-refresh default || true
 }
-up() { in_libvirt node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"; }
+up() {
+  in_libvirt env "PATH=$here/from-clone:$PATH" "WINDOWS_CLONE=$clone" \
+    node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"
+}
 fails_without_kvm() { # the host may have /dev/kvm, so Vagrant gets a /dev without it
   local hide='mount -t tmpfs dev "$0" && cp -a /dev/{null,urandom,fd,std*} "$0" && mount --move "$0" /dev && exec "$@"'
   mkdir -p "$work/dev"
@@ -92,7 +96,7 @@ halt() { in_libvirt vagrant halt w1-k8s && eventually is_ready w1-k8s Unknown; }
 start_again() { in_libvirt vagrant up w1-k8s && eventually is_ready w1-k8s True && kubectl uncordon w1-k8s; }
 
 trap finish EXIT
-step 'Debian package' package
+step 'Debian package from a clone as Git for Windows writes it' package
 step 'cloud image of Debian 13 with the package' image
 step 'libvirt in a network of its own' start_libvirt
 step 'a host without KVM is rejected with a fix' fails_without_kvm

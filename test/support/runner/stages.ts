@@ -123,7 +123,12 @@ export const ciStages: readonly Stage[] = [
   check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')),
   {
     // These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it.
-    ...check('vagrantfile', ['ruby', '-r./vagrant/lib/host_check_test', 'vagrant/lib/vagrantfile_test.rb']),
+    ...check('vagrantfile', [
+      'ruby',
+      '-r./vagrant/lib/host_check_test',
+      '-r./vagrant/lib/source_archive_test',
+      'vagrant/lib/vagrantfile_test.rb',
+    ]),
     env: { WORKERS: undefined },
     needs: ['minitest'],
   },
