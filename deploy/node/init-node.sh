@@ -73,7 +73,9 @@ mount_shares() {
 
 configure_system() {
   local id line
-  mkdir -p /run/lock /run/netns /lib/modules /etc/kubernetes/manifests /etc/cni/net.d
+  mkdir -p /run/lock /run/netns /lib/modules /etc/kubernetes/manifests /etc/cni/net.d /etc/modules-load.d
+  # Guides for kubeadm edit this file.
+  [ -e /etc/fstab ] || echo '# This node does not read this file when it boots. Run "mount -a".' > /etc/fstab
   hostname "$host_name"
   echo "$host_name" > /etc/hostname
   if [ ! -s /etc/machine-id ]; then

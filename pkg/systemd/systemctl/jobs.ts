@@ -4,6 +4,7 @@ import { saveUnit, type Service } from '../units/loaded-units.ts';
 import { builtInServices } from '../units/names.ts';
 import { settingList } from '../units/parse-unit.ts';
 import { stateFile } from '../units/service-state.ts';
+import { checkContainerdConfig } from './containerd-check.ts';
 import { type Invocation, isUnknown, printWarnings, type UnitVerb, unknownUnit, warnIfChanged } from './invocation.ts';
 import { runJob } from './run-job.ts';
 import { waitForStart } from './wait-for-start.ts';
@@ -27,7 +28,9 @@ async function launch(service: Service, invocation: Invocation, job: 'start' | '
   requireStartable(service, invocation);
   if (!service.isSaved) saveUnit(invocation.root, service.unit);
   const isLaunched = (await mustRunJob(service, invocation, job)) === 'launched\n';
-  if (isLaunched && !invocation.options.has('no-block')) await waitForStart(service.unit, invocation);
+  if (!isLaunched || invocation.options.has('no-block')) return;
+  await waitForStart(service.unit, invocation);
+  if (service.name === 'containerd') checkContainerdConfig(invocation);
 }
 
 export function start(service: Service, invocation: Invocation): Promise<void> {

@@ -10,6 +10,7 @@ import { setting, settingList, type Unit } from '../units/parse-unit.ts';
 import { readStateFields } from '../units/service-state.ts';
 import { formatTimeSpan } from '../units/syntax.ts';
 import { unitFileState } from '../units/unit-files.ts';
+import { checkContainerdConfig } from './containerd-check.ts';
 import { type Invocation, isUnknown, printWarnings, unknownUnit } from './invocation.ts';
 
 /** A field without a label continues the one before it. */
@@ -104,6 +105,7 @@ export async function printStatus(service: Service, invocation: Invocation): Pro
   const { root, options, print } = invocation;
   if (isUnknown(service)) throw unknownUnit(name, invocation, `Unit ${name}.service could not be found.`, 4);
   printWarnings(service, invocation);
+  if (name === 'containerd') checkContainerdConfig(invocation);
   const fields: readonly Field[] = [
     ['Loaded', loadedText(unit, root)],
     ...dropInFields(unit),

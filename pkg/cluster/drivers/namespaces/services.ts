@@ -70,8 +70,11 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   const { sharedAddress, runtime, criSocket } = options;
   await rejectHostLinks(disk);
   const shares = sharedAddress !== undefined && isControlPlane(node);
+  const containerdText = criSocket === undefined && runtimeConfig(options);
   const settings: Readonly<Record<string, string | false>> = {
-    'containerd/config.toml': criSocket === undefined && runtimeConfig(options),
+    'containerd/config.toml': containerdText,
+    // systemctl compares the user's configuration with this copy.
+    'containerd/config.toml.original': containerdText,
     'crictl.yaml': criSocket !== undefined && `runtime-endpoint: ${criSocket}\n`,
     'keepalived/keepalived.conf': shares && keepalivedConfig(node.name, sharedAddress),
   };
