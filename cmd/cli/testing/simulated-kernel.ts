@@ -87,6 +87,8 @@ export class SimulatedKernel {
     // One directory of the disk stands for all of the node's mounts.
     const nodeRoot = `${directory}/nodes/${name}/srv`;
     files.remove(`${nodeRoot}/run`);
+    // The simulated tar does not restore the links that enable units, so each boot enables them again.
+    files.remove(`${nodeRoot}/etc/systemd`);
     for (const file of ['run/.ready', 'run/services/kubelet/pid', 'etc/hosts', 'etc/resolv.conf']) {
       files.write(`${nodeRoot}/${file}`);
     }

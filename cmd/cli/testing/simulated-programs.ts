@@ -97,7 +97,9 @@ export class SimulatedPrograms {
     if (command[0] === 'tee') files.write(file, files.read(file) + String(await input));
     if (line.startsWith('sh -c umask')) files.write(root + command[3], await input);
     if (line.startsWith('kubectl get pv')) return { stdout: '{"items": []}' };
-    const quickVersion = /single-node .*--kubernetes-version=(\S+)/.exec(line)?.[1];
+    const restartsQuickNode = line === 'systemctl restart single-node';
+    const unit = restartsQuickNode ? files.read(`${root}/run/systemd/generator/single-node.service`) : '';
+    const quickVersion = /--kubernetes-version=(\S+)/.exec(unit)?.[1];
     if (quickVersion !== undefined) this.kubeletVersion = `v${quickVersion}.0`;
     return command[0] === 'kubeadm' ? { stdout: this.#kubeadm(root, command) } : {};
   }
