@@ -28,7 +28,11 @@ const clock = new SystemClock();
 const ownPeer = 'https://192.168.1.11:2380';
 const first: Member = { ID: '18446744073709551615', name: 'm-k8s', peerURLs: ['https://192.168.1.10:2380'] };
 const node: ControlPlaneNode = {
-  ...nodeOf(settingsOf('apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: a.b\n')),
+  ...nodeOf(
+    settingsOf(
+      'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: a.b\nencryptionAlgorithm: ECDSA-P256\n',
+    ),
+  ),
   nodeName: 'w1-k8s',
   endpoint: { advertiseAddress: '192.168.1.11', bindPort: 6443 },
 };

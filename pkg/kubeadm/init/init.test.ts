@@ -5,7 +5,7 @@ import type { InitSettings } from '../config/load.ts';
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../node/progress.ts';
 import { parseKubeletFlags } from '../kubelet/start-kubelet.ts';
 import { phaseRows, runPhases, runPhasesOverlapping } from '../phases/phase.ts';
-import { createFixture, nodeOf, settingsOf, type NodeFixture } from '../testing/fixture.ts';
+import { createFixture, fastSettings, nodeOf, settingsOf, type NodeFixture } from '../testing/fixture.ts';
 import type { InitContext } from './init-context.ts';
 import { initPhases } from './init-phases.ts';
 
@@ -56,6 +56,7 @@ nodeRegistration: {taints: [], criSocket: /run/x.sock, kubeletExtraArgs: [{name:
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: v1.36.2
+encryptionAlgorithm: ECDSA-P256
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
@@ -85,7 +86,7 @@ authentication: {anonymous: {enabled: true}}
 });
 
 test('overlapping phases write the same files and print the same lines', async () => {
-  const settings = settingsOf();
+  const settings = fastSettings();
   const outcomeOf = async (run: typeof runPhases<InitContext>): Promise<unknown> => {
     fixture = createFixture(supervised);
     await run(initPhases, contextOf(settings), { skip });
@@ -108,7 +109,7 @@ class Killed extends Error {}
 
 test('an init that is interrupted at any point resumes and keeps its earlier files', async () => {
   fixture = createFixture(supervised);
-  const settings = settingsOf();
+  const settings = fastSettings();
   let endings = 0;
   for (let faultyRun = 1; ; faultyRun += 3) {
     const before = await filesOf();

@@ -5,7 +5,9 @@ import { controlPlaneJoinErrors } from './join-phases.ts';
 test('a node joins the control plane without the CA key if an external CA has signed its certificates', async () => {
   const fixture = createFixture();
   const node = nodeOf(
-    settingsOf('apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: a.b\n'),
+    settingsOf(
+      'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: a.b\nencryptionAlgorithm: ECDSA-P256\n',
+    ),
   );
   const problems = (): readonly string[] => controlPlaneJoinErrors(node.cluster, false, fixture.files);
   expect(problems()).toEqual([expect.stringContaining('ca.crt, ca.key, front-proxy-ca.crt')]);

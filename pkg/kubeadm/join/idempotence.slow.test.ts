@@ -28,7 +28,7 @@ const info = '/root/cluster.conf';
 async function secondNode(): Promise<SimulatedNode> {
   const first = await initializedNode({
     settings: settingsOf(
-      'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: api.example.com\n',
+      'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: api.example.com\nencryptionAlgorithm: ECDSA-P256\n',
     ),
   });
   const testHostDefaults = new SimulatedNode(first);

@@ -34,7 +34,9 @@ afterEach(() => fixture.remove());
 
 const configured = (fields = ''): ControlPlaneNode =>
   nodeOf(settingsOf(`apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n${fields}`));
-const node = configured('apiServer: {certSANs: [127.0.0.1, localhost]}\ncontrolPlaneEndpoint: api.example\n');
+const node = configured(
+  'apiServer: {certSANs: [127.0.0.1, localhost]}\ncontrolPlaneEndpoint: api.example\nencryptionAlgorithm: ECDSA-P256\n',
+);
 
 async function begin(): Promise<CertificateContext> {
   fixture = createFixture();

@@ -10,7 +10,7 @@ import { resetPhases } from './reset-phases.ts';
 async function usedNode(): Promise<SimulatedNode> {
   const simulated = await initializedNode({
     settings: settingsOf(
-      'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: api.example.com\n',
+      'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: api.example.com\nencryptionAlgorithm: ECDSA-P256\n',
     ),
   });
   for (const [file, text] of [

@@ -49,6 +49,13 @@ export function fakeHost(changes: Partial<Host> = {}): Host {
   };
 }
 
+/** RSA keys would take most of a test's time. */
+export function fastSettings(): InitSettings {
+  return settingsOf(
+    'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nencryptionAlgorithm: ECDSA-P256\n',
+  );
+}
+
 export interface NodeFixture {
   readonly context: RunContext;
   readonly files: NodeFiles;

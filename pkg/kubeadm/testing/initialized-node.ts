@@ -6,11 +6,7 @@ import { initPhases } from '../init/init-phases.ts';
 import { runPhases } from '../phases/phase.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { SimulatedNode } from './simulated-node.ts';
-import { nodeOf, settingsOf } from './fixture.ts';
-
-/** RSA keys would take most of a test's time. */
-const fastSettings = (): InitSettings =>
-  settingsOf('apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nencryptionAlgorithm: ECDSA-P256\n');
+import { fastSettings, nodeOf } from './fixture.ts';
 
 export function initContextOf(
   simulated: SimulatedNode,
