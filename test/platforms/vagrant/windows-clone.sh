@@ -2,7 +2,8 @@
 # Usage: windows-clone.sh CLONE
 #
 # Checks out the last commit into the new directory CLONE as Git for Windows would, and builds its package with the
-# archive and the script that a first VM gets. The script runs here, because the test's VMs have no network. Requires root.
+# archive and the script that a first VM gets. The script runs here, because the test's VMs have no network.
+# Requires root.
 set -euo pipefail
 repository=$(readlink -f "$(dirname "$0")/../../..") clone=$1
 git -c advice.detachedHead=false clone --quiet --shared \
