@@ -143,6 +143,15 @@ test('a torn tail is reported, and left as it is', async () => {
   expect(readFileSync(segment(1n)).equals(before)).toBe(true);
 });
 
+test('torn tails are damage if another member proves that a majority has lost committed entries', async () => {
+  await writeKeys([1n, 2n, 3n]);
+  destroyEnd(1n, 'key-6', 0);
+  expect(await recover(1n, 2n, 3n)).toBeUndefined();
+  destroyEnd(2n, 'key-6', 0);
+  expect(await recover(1n, 2n, 3n)).toMatchObject({ lostEntries: 0, unknownLoss: unreadableEnd });
+  expect(storedKeys(await servers.start(1n))).toEqual(keys);
+});
+
 test('lost changes of the authentication are reported', async () => {
   await writeKeys([1n]);
   await (await servers.start(1n)).propose({ auth_role_add: { name: 'reader' } });

@@ -60,18 +60,19 @@ export async function recoverCluster(
   nowMs: number,
   { removesMissingMembers = false, onTornTail }: RecoveryOptions = {},
 ): Promise<Recovery | undefined> {
-  const members: InspectedMember[] = [];
+  const inspected: InspectedMember[] = [];
   for (const directory of dataDirectories) {
     finishInstallation(files, directory);
-    members.push(await inspectMember(directory, { files, format: new DatabaseFormat(pause) }));
+    inspected.push(await inspectMember(directory, { files, format: new DatabaseFormat(pause) }));
   }
+  requireOneCluster(inspected);
+  const members = withLostTails(inspected);
   const damage = members.flatMap((member) => member.damage ?? []);
   if (damage.length === 0) {
     for (const member of members.filter(({ isEndUnreadable }) => isEndUnreadable)) onTornTail?.(member.dataDirectory);
     return undefined;
   }
 
-  requireOneCluster(members);
   const { identity } = must(members[0], 'a damaged member');
   const latest = latestMembership(identity.clusterId, members);
   const { membership, isInDoubt } = latest;
@@ -108,8 +109,24 @@ export async function recoverCluster(
   };
 }
 
+/** A torn tail is damage if a majority lacks a committed entry, because that majority could elect a leader without it. */
+function withLostTails(members: readonly InspectedMember[]): readonly InspectedMember[] {
+  const commit = Math.max(...members.map((member) => member.commit));
+  const behind = members.filter((member) => lastIndex(member) < commit);
+  if (2 * behind.length <= members.length) return members;
+  return members.map((member) => {
+    if (member.damage !== undefined || !member.isEndUnreadable || !behind.includes(member)) return member;
+    const damage = `${member.dataDirectory}: the log ends at entry ${lastIndex(member)}, but entry ${commit} was committed`;
+    return { ...member, damage };
+  });
+}
+
+function lastIndex({ commit, entries }: InspectedMember): number {
+  return Math.max(commit, entries.at(-1)?.index ?? 0);
+}
+
 function markAfterAllLogs(members: readonly InspectedMember[], membership: Membership): SnapshotMark {
-  const indexes = members.flatMap(({ commit, entries }) => [commit, entries.at(-1)?.index ?? 0]);
+  const indexes = members.map(lastIndex);
   const terms = members.flatMap(({ highestTerm, snapshot }) => [highestTerm, snapshot?.mark.term ?? 0]);
   const voters = membership.voters().map(({ id }) => id);
   const learners = membership.list().flatMap(({ id, isLearner }) => (isLearner ? id : []));
