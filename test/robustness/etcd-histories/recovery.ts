@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
+import { readMembershipFile } from '../../../pkg/etcd/server/membership-file.ts';
+import { NodeFileSystem } from '../../../pkg/etcd/wal/node-file-system.ts';
 import type * as etcd from '../../../pkg/generated/grpc/etcd.ts';
 import type { Cluster } from './cluster.ts';
 import { badSnapshots, damages, snapshots } from './damage.ts';
@@ -18,6 +20,9 @@ export type RecoveryOutcome = 'no damage found' | 'refused' | 'no loss' | 'count
 export async function damageAndRecover(cluster: Cluster, model: Model, steps: string[]): Promise<RecoveryOutcome> {
   const { members } = cluster;
   await model.putMany(24);
+  await cluster.waitFor('the membership files', () =>
+    members.every((member) => savedNameCount(member) === members.length),
+  );
   await cluster.stop(members, 'power cut');
   const files = ({ dataDirectory }: MemberProcess, name: string): string => path.join(dataDirectory, name);
   for (const member of members) cpSync(files(member, 'member'), files(member, 'intact'), { recursive: true });
@@ -47,6 +52,11 @@ export async function damageAndRecover(cluster: Cluster, model: Model, steps: st
   }
   for (const member of members) await checkKeys(cluster, model, member, false);
   return outcome;
+}
+
+/** Members write this file in the background. */
+function savedNameCount({ dataDirectory }: MemberProcess): number | undefined {
+  return readMembershipFile(new NodeFileSystem(), dataDirectory)?.members.filter(({ name }) => name !== '').length;
 }
 
 async function expectRefusalAlone(cluster: Cluster, victim: MemberProcess): Promise<void> {
