@@ -51,8 +51,8 @@ export interface Recovery extends Loss {
 }
 
 /**
- * Gives all members of a stopped cluster the last consistent state that their files prove together. Returns undefined if
- * none is damaged. Recovering only one member would not be safe, because it would forget its votes and acknowledgements.
+ * Gives all members of a stopped cluster the last consistent state that their files prove together. Returns undefined
+ * if none is damaged. Recovering only one member is not safe, because it would forget its votes and acknowledgements.
  */
 export async function recoverCluster(
   dataDirectories: readonly string[],
@@ -109,7 +109,7 @@ export async function recoverCluster(
   };
 }
 
-/** A torn tail is damage if a majority lacks a committed entry, because that majority could elect a leader without it. */
+/** A torn tail is damage if a majority lacks a committed entry, because it could elect a leader without it. */
 function withLostTails(members: readonly InspectedMember[]): readonly InspectedMember[] {
   const commit = Math.max(...members.map((member) => member.commit));
   const behind = members.filter((member) => lastIndex(member) < commit);

@@ -15,8 +15,8 @@ const cachedLists = new Map<string, { readonly stamp: string; readonly serials: 
 export const canonicalSerial = (hex: string): string => hex.toLowerCase().replace(/^0+(?=.)/, '');
 
 /**
- * Returns the serial numbers that a file of PEM or DER now lists, or throws OptionError. As in upstream, the list's dates
- * and signature do not matter, because the operator has chosen the file.
+ * Returns the serial numbers that a file of PEM or DER now lists, or throws OptionError. As in upstream, the list's
+ * dates and signature do not matter, because the operator has chosen the file.
  */
 export function revokedSerials(file: string): ReadonlySet<string> {
   try {

@@ -78,8 +78,8 @@ export class Wal {
   }
 
   /**
-   * Calls `whileSyncing` with the content before it is known to be durable, because a sync takes time. If that throws, a
-   * torn tail stays as evidence for the recovery.
+   * Calls `whileSyncing` with the content before it is known to be durable, because a sync takes time. If that throws,
+   * a torn tail stays as evidence for the recovery.
    */
   static async open(
     options: WalOptions,
