@@ -22,14 +22,12 @@ async function range({ key: start, rangeEnd, limit, revision, keysOnly, minModRe
     ([key]) => key >= start && key < String(rangeEnd) && modRevision(key) >= minModRevision,
   );
   all.sort(([left], [right]) => (left < right ? -1 : 1));
-  const items = all
-    .slice(0, limit)
-    .map(([key, value]) => ({
-      key,
-      value: keysOnly ? Buffer.alloc(0) : value,
-      modRevision: modRevision(key),
-      version: 1,
-    }));
+  const items = all.slice(0, limit).map(([key, value]) => ({
+    key,
+    value: keysOnly ? Buffer.alloc(0) : value,
+    modRevision: modRevision(key),
+    version: 1,
+  }));
   if (!keysOnly) sentKeys.push(...items.map(({ key }) => key));
   return { items, more: items.length < all.length, count: all.length, revision: 100 + requestedRevisions.length };
 }
