@@ -8,7 +8,7 @@ export interface MethodCall {
   readonly args: readonly unknown[];
 }
 
-/** It is part of the error with which an earlier release answers a new call. */
+/** It is part of the error with which release 2.4.0 answers a new call. */
 export const unknownCallText = 'the command calls a known method';
 
 export function callMethod(receiver: object, { method, args }: MethodCall): unknown {

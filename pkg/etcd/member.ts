@@ -47,7 +47,7 @@ import type { Tokens } from './rpc/tokens.ts';
 import { createRules, createTokens } from './optional-services.ts';
 import type { FileSystem } from './wal/file-system.ts';
 import { NodeFileSystem } from './wal/node-file-system.ts';
-import { replaceFile } from './wal/replace-file.ts';
+import { replaceDurably } from './wal/replace-file.ts';
 
 /** The version of etcd whose API this member implements, as reported to clients and peers. */
 export const etcdVersion = '3.6.8';
@@ -147,7 +147,7 @@ export class EtcdMember implements Runnable {
     } catch (cause) {
       if (cause instanceof RemovedError) {
         // The member must not start again, even if no other member is reachable then.
-        await replaceFile(opened.files, removedMarker(config.dataDirectory), Buffer.from(`${cause.message}\n`));
+        await replaceDurably(opened.files, removedMarker(config.dataDirectory), Buffer.from(`${cause.message}\n`));
       }
       throw cause;
     } finally {

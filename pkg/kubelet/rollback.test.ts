@@ -23,7 +23,10 @@ async function clearWeb(restartCount = 0) {
   await finish(rollback().holdStarts());
   await finish(rollback().clearPods([uid]));
   const containerStatuses = [statusBeforeStart({ ...webStatus(), restartCount })];
-  rig.server.change(pods, 'default/web', (pod) => ({ ...pod, status: { phase: 'Pending', containerStatuses } }));
+  rig.server.change(pods, 'default/web', (pod) => ({
+    ...pod,
+    status: { phase: 'Pending' as const, containerStatuses },
+  }));
 }
 
 async function crashWeb() {

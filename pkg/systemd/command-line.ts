@@ -1,7 +1,7 @@
 import { CommandFailure } from './command.ts';
 
 /** The options of a command, in the terms of getopt_long(3). */
-export interface OptionTable<Name extends string> {
+export interface OptionSyntax<Name extends string> {
   readonly switches: readonly Name[];
   readonly withValues: readonly Name[];
   /** These switches can have a value. They take the next word only if it matches. */
@@ -20,7 +20,7 @@ export interface CommandLine<Name extends string> {
 /** Accepts what getopt_long(3) does: options after operands, joined letters, and any unambiguous start of a name. */
 export function parseCommandLine<Name extends string>(
   argv: readonly string[],
-  table: OptionTable<Name>,
+  table: OptionSyntax<Name>,
 ): CommandLine<Name> {
   const words = [...argv];
   const options = new Map<Name, readonly string[]>();
@@ -40,11 +40,11 @@ export function parseCommandLine<Name extends string>(
 
 type Option<Name> = readonly [name: Name, joinedValue: string | undefined];
 
-function usageFailure(problem: string, { advice }: OptionTable<string>): CommandFailure {
+function usageFailure(problem: string, { advice }: OptionSyntax<string>): CommandFailure {
   return new CommandFailure(`${problem}\n${advice}`);
 }
 
-function longOption<Name extends string>(word: string, table: OptionTable<Name>): Option<Name> {
+function longOption<Name extends string>(word: string, table: OptionSyntax<Name>): Option<Name> {
   const [, start = '', value] = /^--([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
   const candidates = [...table.switches, ...table.withValues].filter((name) => name.startsWith(start));
   const name = candidates.length === 1 ? candidates[0] : candidates.find((candidate) => candidate === start);
@@ -56,7 +56,7 @@ function longOption<Name extends string>(word: string, table: OptionTable<Name>)
   return [name, value];
 }
 
-function shortOptions<Name extends string>(word: string, table: OptionTable<Name>): readonly Option<Name>[] {
+function shortOptions<Name extends string>(word: string, table: OptionSyntax<Name>): readonly Option<Name>[] {
   const name = table.letters[word.charAt(1)];
   if (name === undefined) throw usageFailure(`Unrecognized option '${word.slice(0, 2)}'.`, table);
   const rest = word.slice(2);
@@ -65,7 +65,7 @@ function shortOptions<Name extends string>(word: string, table: OptionTable<Name
   return [[name, ''], ...shortOptions(`-${rest}`, table)];
 }
 
-function takeValue<Name extends string>(name: Name, words: string[], table: OptionTable<Name>): string {
+function takeValue<Name extends string>(name: Name, words: string[], table: OptionSyntax<Name>): string {
   const hasValue = table.withValues.includes(name) || table.optionalValues?.[name]?.test(words[0] ?? '') === true;
   const value = hasValue ? words.shift() : '';
   if (value === undefined) throw usageFailure(`Option '--${name}' requires an argument.`, table);

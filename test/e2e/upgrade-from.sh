@@ -118,7 +118,7 @@ check_snapshot_in_release() {
 
 has_checkpoints() { ! grep -Eq '"version": "(1\.|2\.[0-3]\.)' "$release/package.json"; }
 
-# The nodes still run the earlier release, which has taken the checkpoint.
+# The nodes still run the release that has taken the checkpoint.
 check_rollback() {
   cx kubectl create configmap after-checkpoint
   cx rollback

@@ -11,7 +11,7 @@ module HostCheck
   Problem = Struct.new(:cause, :fix)
   VBOX_CONF = '/etc/vbox/networks.conf'.freeze
   VBOX_RANGES = [IPAddr.new('192.168.56.0/21')].freeze
-  # The first release of Vagrant that supports each series of VirtualBox.
+  # The oldest version of Vagrant that supports each series of VirtualBox.
   VAGRANT_FOR_VBOX = { '7.2' => '2.4.9', '7.1' => '2.4.2', '7.0' => '2.3.2' }.freeze
 
   module_function

@@ -1,7 +1,7 @@
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { AgentClient } from '../checkpoint/agent/agent-client.ts';
-import { adaptOlderAgent, isOlderAgent } from '../checkpoint/agent/older-agent.ts';
+import { adaptOlderAgent, lacksKubeletCalls } from '../checkpoint/agent/older-agent.ts';
 import { agentSocket } from '../checkpoint/agent/protocol.ts';
 import type { CheckpointAction, ClusterAgents, NodeCalls } from '../checkpoint/contracts.ts';
 import { rollBack } from '../checkpoint/roll-back.ts';
@@ -60,7 +60,7 @@ async function withAgents(
     await finishAll(nodes.map(async (node) => clients.set(node, await openSession(node))));
     const nodeCalls = new Map<string, NodeCalls>();
     for (const [node, { node: calls }] of clients) {
-      nodeCalls.set(hostnameOfNode(node), (await isOlderAgent(calls)) ? adaptOlderAgent(calls) : calls);
+      nodeCalls.set(hostnameOfNode(node), (await lacksKubeletCalls(calls)) ? adaptOlderAgent(calls) : calls);
     }
     await use({
       objects: must(nodes[0] && clients.get(nodes[0]), 'a running cluster has a node').objects,

@@ -172,7 +172,7 @@ export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions>
 /** Writes the administrator's kubeconfig for clients on the host, and returns the path of Coxswain's own copy. */
 export async function writeKubeconfig(
   control: Pick<ClusterNode, 'readFile'>,
-  { stateDirectory, driver, progress }: BringUpOptions,
+  { stateDirectory, driver, progress }: Pick<BringUpOptions, 'stateDirectory' | 'driver' | 'progress'>,
   serverName?: string,
 ): Promise<string> {
   const onNode = await control.readFile('/etc/kubernetes/admin.conf');

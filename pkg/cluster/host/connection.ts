@@ -40,7 +40,7 @@ export function readConnection(stateDirectory: string): string {
   throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
 }
 
-/** Returns the path of that kubeconfig, and writes it first for a cluster of an earlier release. */
+/** Returns the path of that kubeconfig, and writes it first for a cluster of release 2.4.0 or earlier. */
 export function provideConnectionFile(stateDirectory: string): string {
   const file = stateFiles.connection.pathIn(stateDirectory);
   if (stateFiles.connection.read(stateDirectory) !== undefined) return file;

@@ -186,7 +186,7 @@ export async function keepSharedCache(cache: string): Promise<void> {
   if (existsSync(path.dirname(shared)) && !isPrivateDirectory(path.dirname(shared))) return;
   const release = await builtRelease(cache);
   const isUnchanged = (await buildVersion(cache)) === (await buildVersion(await closestBuild(release)));
-  // A build that came from `releases` leaves `images` to an older release, which would otherwise build again.
+  // A build that came from `releases` leaves `images` to 2.4.0 or earlier, which would otherwise build again.
   if (!isUnchanged || !existsSync(shared)) {
     await withCacheLock(() => replaceWithLinks(cache, shared).then(keepLatestRelease), { isShared: false });
   } else if (release !== undefined && !existsSync(releaseDirectory(release))) {

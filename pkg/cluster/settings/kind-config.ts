@@ -153,7 +153,7 @@ function versionOfImage(image: string, source: string, result: Translation): Kub
   if (closest === undefined)
     result.warnings.push(
       `${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version; ` +
-        'to select one, use a tag such as kindest/node:v1.36.1, which a digest may follow',
+        `to select one, use a tag such as kindest/node:v${oldestKubernetesVersion}.0, which a digest may follow`,
     );
   else if (distance(closest) > 0)
     result.warnings.push(`${source}: Kubernetes 1.${minor} is not supported, so the cluster runs ${closest}`);

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { WalError } from '../wal/errors.ts';
 import { isDiskFull, type FileSystem } from '../wal/file-system.ts';
-import { replaceFile } from '../wal/replace-file.ts';
+import { replaceDurably } from '../wal/replace-file.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
 
 /**
@@ -52,7 +52,7 @@ export async function writeBootstrapMarker(files: FileSystem, file: string, reco
     wal: record.walDirectory,
   };
   try {
-    await replaceFile(files, file, Buffer.from(`${JSON.stringify(content)}\n`));
+    await replaceDurably(files, file, Buffer.from(`${JSON.stringify(content)}\n`));
   } catch (cause) {
     if (!isDiskFull(cause)) throw cause;
   }

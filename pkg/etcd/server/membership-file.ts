@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib';
 import type { Logger } from '../../base/log.ts';
 import type { Member } from '../snapshot/membership.ts';
 import type { FileSystem } from '../wal/file-system.ts';
-import { replaceFile } from '../wal/replace-file.ts';
+import { replaceDurably } from '../wal/replace-file.ts';
 
 export interface MembershipAt {
   /** The last applied entry. */
@@ -70,7 +70,9 @@ export class MembershipWriter {
   save(membership: MembershipAt): void {
     this.#latest = membership;
     this.#writing = this.#writing
-      .then(() => (membership === this.#latest ? replaceFile(this.#files, this.#file, encode(membership)) : undefined))
+      .then(() =>
+        membership === this.#latest ? replaceDurably(this.#files, this.#file, encode(membership)) : undefined,
+      )
       .catch((err: unknown) => this.#logger.warn({ err, file: this.#file }, 'failed to save a copy of the membership'));
   }
   flush(): Promise<void> {

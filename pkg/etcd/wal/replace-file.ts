@@ -2,7 +2,7 @@ import path from 'node:path';
 import type { FileSystem } from './file-system.ts';
 
 /** Writes a small file atomically and durably. */
-export async function replaceFile(files: FileSystem, file: string, bytes: Buffer): Promise<void> {
+export async function replaceDurably(files: FileSystem, file: string, bytes: Buffer): Promise<void> {
   const temporary = `${file}.tmp`;
   try {
     await writeSynced(files, temporary, bytes);

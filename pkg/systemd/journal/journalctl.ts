@@ -6,7 +6,7 @@ import { matchingNames, servicesIn, staticPodManifest, withoutSuffix } from '../
 import { logFile, logTime, servicesDirectory } from '../units/service-state.ts';
 import { adminUnits } from '../units/unit-files.ts';
 import { type Entry, LogReader } from './log-files.ts';
-import { parseQuery, type Query, usage } from './query.ts';
+import { parseQuery, type Query, journalctlUsage } from './query.ts';
 
 const followIntervalMs = 200;
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -82,7 +82,7 @@ export function runJournalctl(argv: readonly string[], context: CommandContext):
   return reportFailure(context, () => {
     const query = parseQuery(argv, context.root);
     if (query.options.has('help')) {
-      context.print(usage);
+      context.print(journalctlUsage);
       return 0;
     }
     const logs = openLogs(query, context);

@@ -5,7 +5,7 @@ import type { NodeRoot } from '../node-root.ts';
 import { bootTimeFile, logTime } from '../units/service-state.ts';
 import { parseTimeSpanMs } from '../units/syntax.ts';
 
-export const usage =
+export const journalctlUsage =
   'Usage: journalctl [-u UNIT]... [-n N] [-b] [-f] [-e] [-r] [-q] [-S TIME] [-U TIME] [-o short|short-iso|cat] [-g PATTERN]';
 
 /** Lines are always whole and in UTC, and no message has an explanation in a catalog. */
@@ -33,7 +33,7 @@ const table = {
     U: 'until',
     x: 'catalog',
   },
-  advice: usage,
+  advice: journalctlUsage,
 } as const;
 
 type OptionName = (typeof table)['switches' | 'withValues'][number];

@@ -1,4 +1,4 @@
-/** Takes over the services of a running node that an earlier release booted. Their supervisors keep running. */
+/** Takes over the services of a running node that 2.4.0 or earlier booted. Their supervisors keep running. */
 import { canAccess } from '../../base/files/can-access.ts';
 import type { CommandContext } from '../command.ts';
 import { enableOnce, generatedUnitPath, packagedFiles, provideUnit } from '../units/install.ts';

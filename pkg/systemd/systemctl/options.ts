@@ -87,7 +87,7 @@ const table = {
 } as const;
 
 type OptionName = (typeof table)['switches' | 'withValues'][number];
-export type Options = CommandLine<OptionName>['options'];
+type Options = CommandLine<OptionName>['options'];
 
 export interface Arguments {
   readonly verb: string;

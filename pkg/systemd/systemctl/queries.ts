@@ -3,7 +3,7 @@ import { loadService, type Service } from '../units/loaded-units.ts';
 import { matchingNames, servicesIn } from '../units/names.ts';
 import { setting } from '../units/parse-unit.ts';
 import { type ActiveState, readServiceState, servicesDirectory } from '../units/service-state.ts';
-import { parseBoolean } from '../units/syntax.ts';
+import { parseUnitBoolean } from '../units/syntax.ts';
 import { isMask, readUnitFiles, unitDirectories, unitFileState } from '../units/unit-files.ts';
 import { type Invocation, staticPodHint, type UnitVerb, unknownUnit, warnIfChanged } from './invocation.ts';
 import { listOption } from './options.ts';
@@ -63,7 +63,7 @@ const columnWidths = [28, 11, 12, 12];
 
 function printTable(heading: Row, rows: readonly Row[], { options, print }: Invocation): void {
   const hasLegendByDefault = !options.has('no-legend') && !options.has('quiet');
-  const hasLegend = parseBoolean(options.get('legend')?.at(-1) ?? '') ?? hasLegendByDefault;
+  const hasLegend = parseUnitBoolean(options.get('legend')?.at(-1) ?? '') ?? hasLegendByDefault;
   for (const row of hasLegend ? [heading, ...rows] : rows) {
     const cells = row.map((cell, index) => cell.padEnd(columnWidths[index] ?? 0));
     print(cells.join(' ').trimEnd());

@@ -1,5 +1,5 @@
 /** The directives that nodes support. docs/node-services.md lists them. */
-import { parseBoolean, parseTimeSpanMs } from './syntax.ts';
+import { parseUnitBoolean, parseTimeSpanMs } from './syntax.ts';
 
 /** Returns the value as the supervisor reads it, or undefined if it is invalid or not supported. */
 type Normalize = (value: string, service: string) => string | undefined;
@@ -22,7 +22,7 @@ function timeSpan(value: string): string | undefined {
 }
 
 function yesOrNo(value: string): string | undefined {
-  const isTrue = parseBoolean(value);
+  const isTrue = parseUnitBoolean(value);
   if (isTrue === undefined) return undefined;
   return isTrue ? 'yes' : 'no';
 }

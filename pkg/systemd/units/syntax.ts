@@ -71,7 +71,7 @@ export function expandSpecifiers(text: string, name: string, hostname: string): 
   return text.replace(specifiers, (specifier) => values[specifier] ?? specifier);
 }
 
-export function parseBoolean(text: string): boolean | undefined {
+export function parseUnitBoolean(text: string): boolean | undefined {
   if (/^(1|y|yes|t|true|on)$/i.test(text)) return true;
   return /^(0|n|no|f|false|off)$/i.test(text) ? false : undefined;
 }

@@ -187,7 +187,7 @@ async function checkPrivacy(clusters: Clusters): Promise<void> {
   const paths = [podFile, cache, ...readdirSync(stateDirectory).map((name) => path.join(stateDirectory, name))];
   expect(reachableByOthers(paths)).toEqual([]);
 
-  // The next command closes the directories of an earlier release.
+  // The next command closes the directories of release 2.4.0.
   for (let directory = path.dirname(podFile); directory !== home; directory = path.dirname(directory)) {
     chmodSync(directory, statSync(directory).mode | 0o055);
   }

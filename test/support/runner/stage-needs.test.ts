@@ -1,4 +1,5 @@
 // Removes each program in turn from a host that has stubs of all, and runs the stages that use it.
+import type * as childProcess from 'node:child_process';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
@@ -11,7 +12,7 @@ import { stages } from './stages.ts';
 // The probes start their programs in the stubs' directory. `coxswain doctor` reports a failure if its stub is missing.
 const mockHost = temporaryDirectory('host-');
 jest.mock('node:child_process', () => {
-  const actual = jest.requireActual<typeof import('node:child_process')>('node:child_process');
+  const actual = jest.requireActual<typeof childProcess>('node:child_process');
   const onHost = (program: string, args: readonly string[]) =>
     actual.spawnSync(program, args, { cwd: mockHost, env: { PATH: mockHost } });
   function spawnSync(program: string, args: readonly string[]): object {

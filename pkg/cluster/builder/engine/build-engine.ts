@@ -152,7 +152,7 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
   };
 }
 
-/** Returns the directory of the programs, and removes what only earlier releases need. */
+/** Returns the directory of the programs, and removes what only releases up to 2.4.0 need. */
 async function preparePrograms(setup: EngineSetup, cache: BuildCache): Promise<string> {
   const programs = await prepareBuilder(cache, { ...setup, caFiles: setup.config.network.caFiles });
   // The command may name another version of the programs, which no engine needs now.

@@ -15,7 +15,7 @@ import type { LoadLayout } from '../build-request.ts';
 import type { EngineStore } from '../store/engine-store.ts';
 import { pathInToolbox } from '../toolbox-files.ts';
 
-export interface EngineImage extends StoredImage {
+export interface ImageForEngine extends StoredImage {
   readonly isPulled?: boolean;
 }
 
@@ -69,7 +69,7 @@ async function dropSecondCopies(
 export async function loadEngineImages(
   stateDirectory: string,
   store: EngineStore,
-  images: readonly EngineImage[],
+  images: readonly ImageForEngine[],
   load: LoadLayout,
 ): Promise<readonly LoadedImage[]> {
   const cache = new BuildCache(stateDirectory);

@@ -10,7 +10,7 @@ import { allImages, clusterBlobStores, imagePlaces, userImages } from '../../ima
 import { BuildCache, type ImageDigests } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { EngineStore } from '../store/engine-store.ts';
-import { engineBlobs, loadEngineImages, type EngineImage } from './engine-blobs.ts';
+import { engineBlobs, loadEngineImages, type ImageForEngine } from './engine-blobs.ts';
 import type { ImageTransfer, ResolvedImage } from './engine-names.ts';
 
 export interface TransferSetup {
@@ -111,7 +111,7 @@ export class ContainerdImageTransfer implements ImageTransfer {
   copyToCluster(images: readonly ResolvedImage[]): Promise<ImageDigests> {
     const { stateDirectory, store, load } = this.#setup;
     return this.#withLease(async (client) => {
-      const complete: EngineImage[] = [];
+      const complete: ImageForEngine[] = [];
       for (const image of images) {
         const { name, digest } = image;
         // A concurrent request may move the name.

@@ -1,6 +1,6 @@
 import { callMethod } from '../../../base/line-calls.ts';
 import type { NodeCalls } from '../contracts.ts';
-import { adaptOlderAgent, isOlderAgent } from './older-agent.ts';
+import { adaptOlderAgent, lacksKubeletCalls } from './older-agent.ts';
 
 const released = { resume: jest.fn(), inspect: jest.fn(), killPods: jest.fn() };
 const remoteMethod =
@@ -10,7 +10,7 @@ const remoteMethod =
 const node = new Proxy({} as NodeCalls, { get: (_, method: string) => remoteMethod(method) });
 
 test('an agent of release 2.4.0 gets only the calls that it knows', async () => {
-  expect(await isOlderAgent(node)).toBe(true);
+  expect(await lacksKubeletCalls(node)).toBe(true);
   const adapted = adaptOlderAgent(node);
   expect(await adapted.canHoldStarts()).toBe(false);
   await adapted.holdStarts();

@@ -3,7 +3,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { unknownCallText } from '../../../base/line-calls.ts';
 import type { NodeCalls } from '../contracts.ts';
 
-export async function isOlderAgent(node: NodeCalls): Promise<boolean> {
+export async function lacksKubeletCalls(node: NodeCalls): Promise<boolean> {
   try {
     await node.canHoldStarts();
     return false;

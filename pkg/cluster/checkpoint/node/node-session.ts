@@ -17,7 +17,7 @@ import type {
 } from '../contracts.ts';
 import { announceRollback } from './announce-rollback.ts';
 import { findNodeDelays } from './node-delays.ts';
-import { findOwnVolumes, type OwnVolumes, readNodeDisk } from './own-volumes.ts';
+import { findOwnVolumes, type OwnVolumes, readDiskLayout } from './own-volumes.ts';
 import {
   findPodProcesses,
   listeningTcpPorts,
@@ -113,7 +113,7 @@ export class NodeSession implements NodeCalls {
 
   async #ownVolumes(volumes: readonly VolumeDirectory[]): Promise<OwnVolumes> {
     const volumesOnNode = volumes.filter(({ node }) => node === this.#deps.nodeName);
-    return findOwnVolumes(await readNodeDisk(), volumesOnNode);
+    return findOwnVolumes(await readDiskLayout(), volumesOnNode);
   }
 
   async copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<readonly string[]> {

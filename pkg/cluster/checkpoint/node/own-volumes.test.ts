@@ -3,7 +3,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { StoreEntry } from '../objects/object-store.ts';
 import { listVolumeDirectories } from '../objects/pod-volumes.ts';
-import { findOwnVolumes, type NodeDisk } from './own-volumes.ts';
+import { findOwnVolumes, type DiskLayout } from './own-volumes.ts';
 
 const parent = temporaryDirectory('own-volumes-');
 const root = path.join(parent, 'volumes');
@@ -14,7 +14,7 @@ beforeAll(() => {
   symlinkSync(root, link);
 });
 
-test.each<[string, Partial<NodeDisk>, string[]]>([
+test.each<[string, Partial<DiskLayout>, string[]]>([
   ["on the node's disk", {}, ['declared', 'provisioned', 'unnamed']],
   ['in a mount', { foreignMounts: [root] }, ['provisioned']],
   ['below a mount', { foreignMounts: [parent] }, ['provisioned']],

@@ -8,12 +8,13 @@ import { ignoreErrno } from '../../../base/errors.ts';
 import { entriesIn } from '../../../kubelet/contracts/directory-entries.ts';
 import { savedAtFile } from '../../../kubelet/contracts/restored-node.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
+import { isAtOrBelow } from '../../config/cluster-settings.ts';
 import { mountPoints } from '../../host/mount-points.ts';
 import { kindVolumes } from '../../state/node-disk.ts';
 import type { VolumeDirectory } from '../contracts.ts';
-import { isAtOrBelow, volumeRoots } from './volume-roots.ts';
+import { volumeRoots } from './volume-roots.ts';
 
-export interface NodeDisk {
+export interface DiskLayout {
   /** The parent directories of volumes. */
   readonly roots: readonly string[];
   /** All mount points but those of the node's own disk. */
@@ -34,7 +35,7 @@ async function isSameDirectory(first: string, second: string): Promise<boolean> 
   return left?.dev === right?.dev && left?.ino === right?.ino;
 }
 
-export async function readNodeDisk(): Promise<NodeDisk> {
+export async function readDiskLayout(): Promise<DiskLayout> {
   const mounts = mountPoints().map((mount) => mount.path);
   const { source, mountPoint } = kindVolumes;
   const ownMounts = ['/', '/var/lib'];
@@ -54,7 +55,7 @@ export async function resolveLinks(file: string): Promise<string> {
 }
 
 /** `volumes` are the directories that PersistentVolumes name on this node. */
-export async function findOwnVolumes(disk: NodeDisk, volumes: readonly VolumeDirectory[]): Promise<OwnVolumes> {
+export async function findOwnVolumes(disk: DiskLayout, volumes: readonly VolumeDirectory[]): Promise<OwnVolumes> {
   const { roots, foreignMounts, copiedAtMs } = disk;
   const localRoots: string[] = [];
   const localVolumes: string[] = [];

@@ -8,7 +8,3 @@ export const volumeRoots = [claimDirectoriesRoot, kindVolumes.mountPoint];
 export function isVolumeDirectory(directory: string): boolean {
   return path.posix.resolve(directory) === directory && volumeRoots.includes(path.posix.dirname(directory));
 }
-
-export function isAtOrBelow(file: string, directory: string): boolean {
-  return file === directory || file.startsWith(`${directory}/`);
-}

@@ -183,7 +183,7 @@ export class NamespaceDriver implements NodeDriver {
     };
     const { quick } = this;
     const prepare = async (disk: string, spec: NodeSpec): Promise<readonly NodeService[]> => {
-      // A single node can be started in a sandbox that an earlier release has booted.
+      // A single node can be started in a sandbox that release 2.4.0 or earlier has booted.
       if (!hasCurrentBootScripts(this.#paths, this.#options.deployDirectory))
         await this.#installPrograms(() => undefined);
       const ipv6 = isDualStack(ranges) ? ipv6AddressOf(spec.ip) : undefined;

@@ -49,7 +49,7 @@ export async function installScripts({ bin, scripts }: SandboxPaths, deployDirec
   }
 }
 
-/** Gives the nodes a systemctl that fits their new scripts, while their other commands stay at an earlier release. */
+/** Gives the nodes a systemctl that fits their new scripts, while their other commands stay at 2.4.0 or earlier. */
 export async function installServiceCommands({ bin, scripts }: SandboxPaths, bundle: string): Promise<void> {
   await linkOrCopy(bundle, binFiles.bundle.pathIn(scripts));
   await finishAll(serviceCommands.map((name) => writeScript(path.join(bin, name), startScript(bin, name, scripts))));

@@ -110,7 +110,7 @@ export class UpstreamCluster implements Contender {
     const control = must(nodes[0], 'a cluster has a node');
     const workers = nodes.slice(1);
     await runKubeadm(control, ['init', '--skip-token-print'], initConfig(control));
-    await writeKubeconfig(control, { stateDirectory, driver: this.#driver });
+    await writeKubeconfig(control, { stateDirectory, driver: this.#driver, progress: new Progress(() => undefined) });
     const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
     if (workers.length === 0) await untaintControlPlanes(client);
     await adaptCorefile(client);
