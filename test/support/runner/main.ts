@@ -37,7 +37,9 @@ const interruption = new AbortController();
 function installTools(): void {
   const scope = toolScope(names);
   if (scope === 'none') return;
-  const installer = spawnSync('deploy/install-dependencies.sh', scope === 'ci' ? ['--test'] : [], { stdio: 'inherit' });
+  const installer = spawnSync(path.resolve('deploy/install-dependencies.sh'), scope === 'ci' ? ['--test'] : [], {
+    stdio: 'inherit',
+  });
   if (installer.status !== 0) status.print('Some tools could not be installed. The tests that need them are left out.');
 }
 
