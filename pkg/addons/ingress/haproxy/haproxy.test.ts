@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../base/clock.ts';
@@ -179,8 +179,10 @@ describe('Proxy', () => {
     await rejected;
     expect(config()).toBe(before);
     expect(readdirSync(directory).filter((name) => name !== 'current')).toHaveLength(1);
+    mkdirSync(`${directory}/notes`);
     running.rejectsConfig = false;
     expect(await proxy.apply(model('/x'), () => [])).toBe('reloaded');
-    expect(readdirSync(directory).filter((name) => name !== 'current')).toHaveLength(1);
+    expect(readdirSync(directory)).toContain('notes');
+    expect(readdirSync(directory).filter((name) => name !== 'current' && name !== 'notes')).toHaveLength(1);
   });
 });
