@@ -14,7 +14,8 @@ const packagedPrograms = [
   ...'xtables-legacy-multi xtables-nft-multi nft conntrack tc ipset ipvsadm haproxy nginx'
     .split(' ')
     .map((name) => `usr/sbin/${name}`),
-  ...['usr/bin/curl', 'usr/bin/ip', 'usr/bin/busybox', 'usr/local/bin/node', `${libraries}/ld-linux-x86-64.so.2`],
+  ...['usr/bin/curl', 'usr/bin/tar'],
+  ...['usr/bin/ip', 'usr/bin/busybox', 'usr/local/bin/node', `${libraries}/ld-linux-x86-64.so.2`],
 ];
 const packagedData = [
   ...['libc.so.6', 'libssl.so.3', 'libjemalloc.so.2', 'xtables/libxt_nat.so'].map((name) => `${libraries}/${name}`),

@@ -90,21 +90,23 @@ function nginxLayer(packages: string, config: Readonly<Record<string, Buffer>>, 
   return layer;
 }
 
-/**
- * Tutorials run curl in nginx pods. It is that of the nodes, with its own loader and libraries, so that one layer serves
- * the images of all Debian releases.
- */
-async function buildCurlLayer({ rootfs, layout }: ImageBuildContext): Promise<StoredLayer> {
-  const directory = 'usr/lib/curl';
-  const program = 'usr/bin/curl';
+/** Tutorials run curl in nginx pods. Tools that copy files need GNU tar, which exits at the end of the archive. */
+const nginxTools = ['curl', 'tar'];
+
+/** The tools are those of the nodes, with their own loader and libraries, so one layer serves all Debian releases. */
+async function buildToolsLayer({ rootfs, layout }: ImageBuildContext): Promise<StoredLayer> {
+  const directory = 'usr/lib/tools';
+  const programs = nginxTools.map((tool) => `usr/bin/${tool}`);
   const { loader } = hostArchitecture();
   const layer = new Layer();
-  for (const name of [program, `${libraryDirectory()}/${loader}`, ...(await librariesOf(rootfs, [program]))]) {
+  for (const name of [...programs, `${libraryDirectory()}/${loader}`, ...(await librariesOf(rootfs, programs))]) {
     const source = resolveInRoot(rootfs, name);
     layer.addCopy(`${directory}/${path.basename(name)}`, source, (statSync(source).mode & 0o100) === 0 ? 0o644 : 0o755);
   }
-  const script = `#!/bin/sh\nexec /${directory}/${loader} --library-path /${directory} /${directory}/curl "$@"\n`;
-  layer.addFile(program, script, 0o755);
+  for (const tool of nginxTools) {
+    const script = `#!/bin/sh\nexec /${directory}/${loader} --library-path /${directory} /${directory}/${tool} "$@"\n`;
+    layer.addFile(`usr/bin/${tool}`, script, 0o755);
+  }
   copyFromRoot(layer, rootfs, ['etc/ssl/certs/ca-certificates.crt']);
   return layout.addLayer(layer);
 }
@@ -113,7 +115,7 @@ async function buildNginxImage(
   context: ImageBuildContext,
   suite: PackageGroup,
   aliases: readonly string[],
-  curlLayer: () => Promise<StoredLayer>,
+  toolsLayer: () => Promise<StoredLayer>,
 ): Promise<void> {
   const { cache, deployDirectory, layout, work, sources } = context;
   const debs = path.join(cacheFiles.debs.pathIn(cache), suite);
@@ -128,7 +130,7 @@ async function buildNginxImage(
   };
   const names = tags.map((tag) => `docker.io/library/nginx:${tag}`);
   const wasBuilt = (await layout.refs()).some((image) => imageName(image) === names[0]);
-  const inputs = [...tags, ...files, ...Object.values(config), path.basename(context.rootfs)];
+  const inputs = [...tags, ...files, ...nginxTools, ...Object.values(config), path.basename(context.rootfs)];
   const building = buildIfChanged(context, `nginx-${version}`, inputs, async () => {
     // The packages may have been discarded.
     const group = pinnedGroup(deployDirectory, suite);
@@ -150,7 +152,7 @@ async function buildNginxImage(
         StopSignal: 'SIGQUIT',
         Env: [pathVariable, `NGINX_VERSION=${version}`],
       },
-      [await layout.addLayer(layer), await curlLayer()],
+      [await layout.addLayer(layer), await toolsLayer()],
     );
   });
   await building.catch((err: unknown) => {
@@ -162,7 +164,7 @@ async function buildNginxImage(
 
 export async function buildNginxImages(context: ImageBuildContext): Promise<void> {
   const tags = nginxTags((suite) => existsSync(path.join(cacheFiles.debs.pathIn(context.cache), suite, '.complete')));
-  let curl: Promise<StoredLayer> | undefined;
-  const curlLayer = (): Promise<StoredLayer> => (curl ??= buildCurlLayer(context));
-  await finishAll([...tags].map(([suite, aliases]) => buildNginxImage(context, suite, aliases, curlLayer)));
+  let tools: Promise<StoredLayer> | undefined;
+  const toolsLayer = (): Promise<StoredLayer> => (tools ??= buildToolsLayer(context));
+  await finishAll([...tags].map(([suite, aliases]) => buildNginxImage(context, suite, aliases, toolsLayer)));
 }
