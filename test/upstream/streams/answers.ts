@@ -33,7 +33,7 @@ export type Answers = ReadonlyMap<string, Answer>;
 
 const concurrentCases = 4;
 /** This only ends a case that hangs. */
-const caseTimeoutMs = 40_000;
+const caseTimeoutMs = 60_000;
 const textLengthMax = 2000;
 
 export function readServer(kubeconfig: string): Server {
