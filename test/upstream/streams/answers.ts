@@ -54,7 +54,8 @@ export async function prepareCluster(kubeconfig: string): Promise<Cluster> {
 function stableText(text: string, { nodeName }: Cluster): string {
   if (text.length > textLengthMax) return `${text.length} bytes, ${createHash('sha256').update(text).digest('hex')}`;
   return text
-    .replaceAll(/(?<=OCI runtime exec failed|failed to execute portforward)(\\.|[^"\\])*/g, '...')
+    .replaceAll(/(?<=OCI runtime exec failed)(\\.|[^"\\])*/g, '...')
+    .replace(/(?<=failed to execute portforward).*(IPv4: .*) IPv6 .*/, '... $1')
     .replaceAll(/with \d+ headers/g, 'with N headers')
     .replaceAll(nodeName, 'NODE')
     .replaceAll(/[\da-f]{64}|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'ID')
