@@ -36,13 +36,17 @@ const environment = () => ({
 });
 const coxswain = (...args: string[]) => mustRun(process.execPath, [cli, ...args], { env: environment() });
 
-function useCluster(create: () => Promise<unknown>, install?: () => Promise<OtherSoftware>) {
+function useCluster(
+  create: () => Promise<unknown>,
+  checkpointFlags: readonly string[],
+  install?: () => Promise<OtherSoftware>,
+) {
   beforeAll(async () => {
     home = mkdtempSync('/var/tmp/rollback-');
     await create();
     cluster = { coxswain, client: connectToKubeconfig(await coxswain('kubeconfig')) };
     check = new IsolationCheck(cluster, await install?.());
-    await check.prepare();
+    await check.prepare(checkpointFlags);
   });
   afterAll(async () => {
     await coxswain('delete', '--all', '--force');
@@ -63,7 +67,7 @@ describe.each([
   { type: 'kubeadm', create: () => coxswain('create', 'tested', '--workers=2') },
   { type: 'kind', create: createKindCluster },
 ])('a $type cluster', ({ create }) => {
-  useCluster(create);
+  useCluster(create, []);
 
   test.each(seeds)('keeps no trace of random test %i', (seed) => check.runTest(seed));
 
@@ -131,6 +135,12 @@ describe.each([
   });
 });
 
+describe('a checkpoint that restarts pods', () => {
+  useCluster(() => coxswain('create', 'tested', '--quick', '--workers=1'), ['--restart-pods']);
+
+  test.each(seeds)('keeps no trace of random test %i', (seed) => check.runTest(seed));
+});
+
 describe('PostgreSQL', () => {
   const sql = (query: string) =>
     coxswain('kubectl', 'exec', 'postgres', '--', `${postgres}/psql`, '-h', '127.0.0.1', '-Atc', query, 'postgres');
@@ -154,7 +164,7 @@ describe('PostgreSQL', () => {
     };
   }
 
-  useCluster(() => coxswain('create', 'tested', '--quick', '--mount=/usr:/host-usr:ro'), installPostgres);
+  useCluster(() => coxswain('create', 'tested', '--quick', '--mount=/usr:/host-usr:ro'), [], installPostgres);
 
   test.each(seeds)('has the rows of the checkpoint after random test %i', (seed) => check.runTest(seed));
 });

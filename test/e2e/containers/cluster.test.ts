@@ -157,6 +157,18 @@ test('a saved state is restored with its objects, repeatedly', async () => {
   await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('snapshot absent not found');
 });
 
+test('a snapshot with restartPods gives a pod a new container at the same address', async () => {
+  const readStatus = async () => (await api.readNamespacedPod({ namespace: 'default', name: 'restarted' })).status;
+  await api.createNamespacedPod(pod('restarted', serve));
+  await until(async () => ((await phase('restarted')) === 'Running' ? true : undefined));
+  const state = await cluster.snapshot({ restartPods: true });
+  const before = await readStatus();
+  await cluster.restore(state);
+  const after = await readStatus();
+  expect(after).toMatchObject({ podIP: before?.podIP, containerStatuses: [{ ready: true, restartCount: 0 }] });
+  expect(after?.containerStatuses?.[0]?.containerID).not.toBe(before?.containerStatuses?.[0]?.containerID);
+});
+
 test('Prometheus in another container scrapes the API server', async () => {
   if (!existsSync(prometheus))
     throw new Error(`${prometheus} is missing: run test/e2e/containers/fetch-prometheus.sh with that path`);

@@ -42,7 +42,7 @@ export class IsolationCheck {
   }
 
   /** Installs the shop, and takes the checkpoint when the cluster has come to rest. */
-  async prepare(): Promise<void> {
+  async prepare(checkpointFlags: readonly string[] = []): Promise<void> {
     const { client, coxswain } = this.#cluster;
     await installShop(client);
     await inWebPod(seedFiles)(this.#cluster);
@@ -57,7 +57,7 @@ export class IsolationCheck {
       return isDeepStrictEqual(before, this.#expected);
     });
     for (const name of this.#nodeNames) assert.match(String(this.#expected[`node ${name}`]), /^seed,blue,/);
-    await coxswain('checkpoint');
+    await coxswain('checkpoint', ...checkpointFlags);
   }
 
   /** Returns the descriptions of what differs from the checkpoint, each with both values. */

@@ -92,7 +92,7 @@ spec:
 ---
 apiVersion: v1
 kind: Pod
-metadata: {namespace: default, name: bystander}
+metadata: {namespace: default, name: bystander, labels: {coxswain.io/keep-running: 'true'}}
 spec: {tolerations: [{operator: Exists}], containers: [{name: bystander, image: 'busybox:1.37', command: [sleep, 1d]}]}`;
 
 export async function installShop(client: ApiClient): Promise<void> {

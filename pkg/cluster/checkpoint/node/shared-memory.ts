@@ -15,6 +15,7 @@ function ipcNamespace(pid: number): string | undefined {
 export async function clearSharedMemory(sandboxIds: readonly string[]): Promise<void> {
   const mounts = mountPoints().filter(({ path }) => path.endsWith('/shm'));
   const processes = listPodProcesses();
+  const namespaces: string[] = [];
   for (const id of sandboxIds) {
     const mount = mounts.find(({ path }) => path.includes(`/${id}/`));
     if (mount === undefined) continue;
@@ -23,6 +24,9 @@ export async function clearSharedMemory(sandboxIds: readonly string[]): Promise<
     }
     const pid = processes.find(({ containerId }) => containerId === id)?.pid;
     if (pid === undefined || [undefined, ipcNamespace(process.pid)].includes(ipcNamespace(pid))) continue;
-    await mustRun('nsenter', [`--ipc=/proc/${pid}/ns/ipc`, 'ipcrm', '--all']);
+    namespaces.push(`/proc/${pid}/ns/ipc`);
   }
+  if (namespaces.length === 0) return;
+  // A large process takes much longer to start another than xargs does.
+  await mustRun('xargs', ['-I{}', 'nsenter', '--ipc={}', 'ipcrm', '--all'], { input: namespaces.join('\n') });
 }
