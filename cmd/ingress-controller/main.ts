@@ -19,6 +19,7 @@ import { IngressController } from '../../pkg/addons/ingress/ingress-controller.t
 import type { Certificate } from '../../pkg/addons/ingress/model.ts';
 import { findOptionalKinds } from '../../pkg/addons/ingress/gateway/optional-kinds.ts';
 import { sameJson } from '../../pkg/base/same-json.ts';
+import { rulesVersionServer } from './rules-version-server.ts';
 
 export const optionRows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server; not needed in a pod.' },
@@ -142,6 +143,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         if (!stop.aborted) throw new Error('the served versions of the Gateway API have changed');
       },
     };
-    await runServices([health, state, controller, ...(isServed ? [installer] : [])], signal);
+    const versionServer = rulesVersionServer(options.required('proxy-dir'), controller, state);
+    await runServices([health, state, controller, versionServer, ...(isServed ? [installer] : [])], signal);
   });
 }

@@ -99,7 +99,10 @@ test('batches changes into one reload, writes the status once, and does nothing 
   });
 
   server.change(endpointSlices, 'shop/web', (old) => ({ ...old, ...slice('web', '10.0.0.2') }));
+  await advanceSeconds(clock, 0.01);
+  expect(controller.isUpToDate).toBe(false);
   await advanceSeconds(clock, 1);
+  expect(controller.isUpToDate).toBe(true);
   expect(running.commands[0]).toMatch(/^set server shop_web_80_\w+\/s2 addr 10\.0\.0\.2 port 80$/);
   expect(running.reloads).toBe(2);
   stop.abort(new Error('done'));

@@ -51,14 +51,22 @@ export class IngressController implements LifecycleService {
   readonly #queue: WorkQueue;
   #certificate: Certificate | undefined;
   #reported = new Set<string>();
+  #changeCount = 0;
+  #appliedChangeCount: number | undefined;
   constructor(options: IngressControllerOptions, deps: IngressControllerDependencies) {
     this.#options = options;
     this.#deps = deps;
     this.#queue = new WorkQueue({ name: this.name, clock: deps.clock, logger: deps.logger, workers: 1 });
   }
 
+  /** Whether the proxy has every change that the informers have seen. */
+  get isUpToDate(): boolean {
+    return this.#appliedChangeCount === this.#changeCount;
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const { state } = this.#deps;
+    state.onChange(() => this.#changeCount++);
     try {
       await state.waitForSync(signal);
     } catch (err) {
@@ -75,6 +83,7 @@ export class IngressController implements LifecycleService {
   async #reconcile(signal: AbortSignal): Promise<void> {
     const { client, state, others, proxy, logger } = this.#deps;
     const { namespace, service } = this.#options;
+    const changeCount = this.#changeCount;
     const ingresses = state.ingresses();
     if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
     await state.watchSecrets(ingresses.filter((row) => isServed(row, state.classes())).flatMap(authSecretsOf), signal);
@@ -85,6 +94,7 @@ export class IngressController implements LifecycleService {
     const backends = [...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service]));
     state.use([...backends, { namespace, name: service }]);
     const result = await proxy.apply(model, (key) => state.serversOf(key), signal);
+    this.#appliedChangeCount = changeCount;
     if (result !== 'unchanged') logger.info({ result, frontends: model.frontends.length }, 'the proxy is up to date');
     this.#report(ingress.faults);
     const own = state.services(namespace).find(({ metadata }) => metadata.name === service);

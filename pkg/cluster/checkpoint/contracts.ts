@@ -72,7 +72,7 @@ export interface NodeExpectations {
 export interface NodeDelays {
   /** The UIDs of the pods that do not listen on their ports yet. */
   readonly silentPods: readonly string[];
-  /** Whether kube-proxy or the kubelet has yet to apply a change. */
+  /** Whether kube-proxy, the ingress controller or the kubelet has yet to apply a change. */
   readonly isBehind: boolean;
 }
 

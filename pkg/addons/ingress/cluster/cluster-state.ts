@@ -110,6 +110,11 @@ export class ClusterState implements LifecycleService {
       : serversOf(service, port, this.#slices.byIndex(byService, `${namespace}/${name}`));
   }
 
+  /** Returns those of all Services and EndpointSlices. */
+  resourceVersions(): readonly string[] {
+    return [...this.#services.list(), ...this.#slices.list()].map(({ metadata }) => metadata.resourceVersion);
+  }
+
   /** Whether the Service has pods, of which none is ready. */
   isStarting({ namespace, name }: Omit<ServicePortKey, 'port'>): boolean {
     const all = this.#slices.byIndex(byService, `${namespace}/${name}`).flatMap(({ endpoints }) => endpoints ?? []);

@@ -1,24 +1,39 @@
 import { lstat } from 'node:fs/promises';
-import { request } from 'node:http';
-import { ignoreErrno } from '../../../base/errors.ts';
+import { request, type RequestOptions } from 'node:http';
+import { ignoreErrno, isNotFound } from '../../../base/errors.ts';
 import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
-import { rulesVersionPath } from '../../../proxy/rules-version.ts';
+import { rulesVersionPath, rulesVersionSocket } from '../../../proxy/rules-version.ts';
 import type { NodeDelays, NodeExpectations, PodPorts } from '../contracts.ts';
-import { findComponent, findPodProcesses, listeningTcpPorts } from './pod-processes.ts';
+import { findComponent, findPodProcesses, findProcessesNamed, listeningTcpPorts } from './pod-processes.ts';
 
 const proxyMetrics = { host: '127.0.0.1', port: 10249 };
+/** The --proxy-dir of the ingress add-on. */
+const ingressDirectory = '/dev/shm/ingress';
 const requestMs = 2_000;
 /** The times of files come from a clock that can be this far behind. */
 const fileClockMs = 10;
 /** The kubelet writes no file if the part of the object that a volume shows is unchanged. */
 const refreshMsMax = 2_000;
 
+async function hasOtherVersion(server: RequestOptions, version: string): Promise<boolean> {
+  const options = { ...server, path: rulesVersionPath, agent: false, signal: AbortSignal.timeout(requestMs) };
+  const { status, text } = await readTextResponse(await responseTo(request(options)));
+  return status !== 404 && text !== version;
+}
+
+/** Only the built-in controller has the socket, and only since release 2.5.0. */
+async function isIngressBehind(version: string): Promise<boolean> {
+  for (const pid of findProcessesNamed('ingress-controller')) {
+    const socketPath = `/proc/${pid}/root${ingressDirectory}/${rulesVersionSocket}`;
+    if (await hasOtherVersion({ socketPath }, version).catch((err: unknown) => !isNotFound(err))) return true;
+  }
+  return false;
+}
+
 /** A node need not run kube-proxy, and upstream's does not report its progress. */
 async function isProxyBehind(version: string): Promise<boolean> {
   try {
-    const options = { ...proxyMetrics, path: rulesVersionPath, agent: false, signal: AbortSignal.timeout(requestMs) };
-    const { status, text } = await readTextResponse(await responseTo(request(options)));
-    return status !== 404 && text !== version;
+    return await hasOtherVersion(proxyMetrics, version);
   } catch {
     return findComponent('kube-proxy') !== undefined;
   }
@@ -49,6 +64,9 @@ function findSilentPods(servedPorts: PodPorts): readonly string[] {
 export async function findNodeDelays(expected: NodeExpectations, releasedAtMs: number): Promise<NodeDelays> {
   return {
     silentPods: findSilentPods(expected.servedPorts),
-    isBehind: (await isProxyBehind(expected.rulesVersion)) || (await isKubeletBehind(expected, releasedAtMs)),
+    isBehind:
+      (await isProxyBehind(expected.rulesVersion)) ||
+      (await isIngressBehind(expected.rulesVersion)) ||
+      (await isKubeletBehind(expected, releasedAtMs)),
   };
 }

@@ -67,10 +67,13 @@ export function listeningTcpPorts(pid: number): readonly number[] {
   return [...new Set([...listening].map(([, port]) => Number(`0x${port}`)))];
 }
 
+export function findProcessesNamed(name: string): readonly number[] {
+  // The kernel keeps 15 characters of a name.
+  return allPids().filter((pid) => readValue(`/proc/${pid}/comm`) === name.slice(0, 15));
+}
+
 /** Finds a component of this node, such as kube-apiserver. A pod can run one of its own, in its own network. */
 export function findComponent(name: string): number | undefined {
   const network = (pid: number): string | undefined => attempt(() => readlinkSync(`/proc/${pid}/ns/net`));
-  // The kernel keeps 15 characters of a name.
-  const namesakes = allPids().filter((pid) => readValue(`/proc/${pid}/comm`) === name.slice(0, 15));
-  return namesakes.find((pid) => network(pid) === network(process.pid));
+  return findProcessesNamed(name).find((pid) => network(pid) === network(process.pid));
 }
