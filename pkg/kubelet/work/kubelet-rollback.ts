@@ -1,5 +1,4 @@
 import { type Clock, sleep } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
 import { formatPod } from '../contracts/labels.ts';
 import type { KubeletCalls } from '../contracts/rollback-calls.ts';
 import type { PressureWatch } from '../eviction/pressure-watch.ts';
@@ -91,7 +90,7 @@ export class KubeletRollback implements KubeletCalls {
   async #catchUp(): Promise<void> {
     const { session, nodeName } = this.#deps;
     await session.catchUp().catch((cause: unknown) => {
-      throw new Error(`the kubelet of ${nodeName} cannot reach the API server: ${errorMessage(cause)}`, { cause });
+      throw new Error(`the kubelet of ${nodeName} cannot reach the API server`, { cause });
     });
   }
 }
