@@ -79,7 +79,7 @@ export interface NodeDelays {
 /** The work on one node. The calls to a kubelet that takes no part in rollbacks do nothing. */
 export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying'> {
   canHoldStarts(): Promise<boolean>;
-  /** Ends the session, and resumes whatever it has paused or held. An agent also calls it when its connection closes. */
+  /** Ends the session, and resumes whatever it has paused or held. An agent calls it when its connection closes. */
   end(): Promise<void>;
   /** Resolves with false if the node runs no kube-controller-manager. */
   stopControllers(): Promise<boolean>;
@@ -87,7 +87,7 @@ export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying'> {
   /** Resumes the paused pods, and starts the stopped controllers. */
   resume(): Promise<void>;
   listeningPorts(): Promise<PodPorts>;
-  /** Resolves with the directories that it has left out because they are the host's, or in release 2.4.0 with nothing. */
+  /** Resolves with the host's directories that it has left out, or in release 2.4.0 with nothing. */
   copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<readonly string[] | undefined>;
   syncVolumes(volumesId: string): Promise<void>;
   removeCopiesExcept(volumesIds: readonly string[]): Promise<void>;

@@ -158,7 +158,7 @@ export class StatusWriter implements Runnable {
     if (status !== undefined && this.#client !== undefined)
       this.#queue.addAfter(uid, status.phase === 'Pending' ? startingMs : 0);
   }
-  /** Call when the pod was deleted or cleared. If it returns with the same UID, it must not get the status of its end. */
+  /** Call when the pod was deleted or cleared. If it returns with its UID, it must not get the status of its end. */
   abandon(uid: string): void {
     this.#abandoned.add(uid);
   }

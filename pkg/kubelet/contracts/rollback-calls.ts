@@ -1,6 +1,6 @@
 /**
- * The calls from a rollback to the kubelet. One connection to the socket is one rollback, and the kubelet returns to its
- * usual work when that closes.
+ * The calls from a rollback to the kubelet. One connection to the socket is one rollback, and the kubelet returns to
+ * its usual work when that closes.
  */
 
 /** The socket's name in the kubelet's root directory. */
@@ -8,8 +8,8 @@ export const rollbackSocketName = 'rollback.sock';
 
 export interface KubeletCalls {
   /**
-   * Stops syncing the pods of the API server, so that none sets up a volume or starts a container. Pods still terminate,
-   * and a sync that is under way continues. Rejects if the kubelet cannot reach the API server.
+   * Stops syncing the pods of the API server, so that none sets up a volume or starts a container. Pods still
+   * terminate, and a sync that is under way continues. Rejects if the API server is unreachable.
    */
   holdStarts(): Promise<void>;
   /**

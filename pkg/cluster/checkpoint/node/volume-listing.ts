@@ -25,8 +25,8 @@ interface ListedFile {
 type Listing = ReadonlyMap<string, ListedFile>;
 
 /**
- * Leaves out `mounts`, which are relative to the directory. Returns false if the directory is missing, or has changed so
- * that it could not be listed.
+ * Leaves out `mounts`, which are relative to the directory. Returns false if the directory is missing, or has changed
+ * so that it could not be listed.
  */
 export async function writeListing(directory: string, mounts: readonly string[], file: string): Promise<boolean> {
   const patterns = mounts.map((mount) => `${directory}/${mount}`.replace(/[*?[\\]/g, '\\$&'));

@@ -2,7 +2,7 @@
  * Format 1 of a checkpoint's objects is the file NAME.jsonl.gz. Its first line is the header. Each other line is an
  * array of a key and its value in Base64. gzip's checksum detects a damaged or truncated file.
  *
- * Format 2 adds `restartPods` to the header. Only such checkpoints use it, because release 2.4.0 would ignore the field.
+ * Format 2 adds `restartPods` to the header. Only such checkpoints use it, because 2.4.0 would ignore the field.
  */
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';

@@ -37,8 +37,8 @@ export function findPodsUsing(directories: readonly string[], entries: StoreEntr
 }
 
 /**
- * A provisioner names a directory after the UID of its claim. A volume that was exported from another cluster has such a
- * name too, but is never bound to a claim with that UID.
+ * A provisioner names a directory after the UID of its claim. A volume that was exported from another cluster has such
+ * a name too, but is never bound to a claim with that UID.
  */
 function provisioningTimeMs({ metadata, spec, status }: PersistentVolume, path: string): number | undefined {
   const isProvisioned =
