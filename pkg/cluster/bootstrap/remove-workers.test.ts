@@ -21,6 +21,7 @@ async function removal(given: Readonly<Record<string, Partial<CommandResult>>>, 
     steps.push(step);
     return results[step];
   });
+  await control.writeFile('/etc/kubernetes/admin.conf', 'clusters: []');
   const powerOff = async ({ name }: { readonly name: string }): Promise<void> => void steps.push(`off ${name}`);
   const untaint = async (): Promise<void> => void steps.push('untaint');
   const remove = async (): Promise<void> => void steps.push('remove disk');

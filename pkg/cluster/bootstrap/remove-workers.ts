@@ -1,7 +1,9 @@
 import type { PersistentVolume, PersistentVolumeList } from '../../generated/types/core-v1.ts';
+import { adminFile } from '../config/quick-node.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
+import { adminKubectlFlags } from '../host/admin-kubeconfig.ts';
 import { mustExec } from './node-commands.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 
@@ -42,11 +44,13 @@ export async function removeWorkers({
   progress,
 }: WorkerRemoval): Promise<void> {
   const again = { fix: 'run the command again' };
-  if (workers.length > 0 && left === 0) await untaint();
+  if (workers.length === 0) return;
+  const asAdmin = adminKubectlFlags(await control.readFile(adminFile));
+  if (left === 0) await untaint();
   for (const worker of workers.toReversed())
     await progress.phase(`${hostnameOfNode(worker)} drained and removed`, async (detail) => {
       const name = hostnameOfNode(worker);
-      const volumes = await mustExec(control, ['kubectl', 'get', 'pv', '--output=json'], again);
+      const volumes = await mustExec(control, ['kubectl', 'get', 'pv', '--output=json', ...asAdmin], again);
       const claims = claimsOnNode((JSON.parse(volumes) as PersistentVolumeList).items, name);
       if (claims.length > 0)
         throw new ClusterError(
@@ -56,11 +60,11 @@ export async function removeWorkers({
         );
       detail('evicting pods');
       const drain = ['kubectl', 'drain', name, '--ignore-daemonsets', '--delete-emptydir-data', '--timeout=120s'];
-      await mustExec(control, drain, {
+      await mustExec(control, [...drain, ...asAdmin], {
         fix: `fix the error above or run "kubectl drain ${name}" with other flags, then run the command again; to keep the node, run "kubectl uncordon ${name}"`,
       });
       await powerOff(worker);
-      await mustExec(control, ['kubectl', 'delete', 'node', name, '--ignore-not-found'], again);
+      await mustExec(control, ['kubectl', 'delete', 'node', name, '--ignore-not-found', ...asAdmin], again);
       await remove(worker);
     });
 }

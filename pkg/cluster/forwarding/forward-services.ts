@@ -9,13 +9,14 @@ import { WorkQueue } from '../../base/workqueue.ts';
 import type { ClientDependencies } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { Informer, keepLabels } from '../../client/informer.ts';
-import { loadKubeconfig, type ClientConfig } from '../../client/kubeconfig.ts';
+import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
+import { loadAdminConfig } from '../host/admin-kubeconfig.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
 import {
   hostNetworkPorts,
@@ -162,7 +163,7 @@ export class ServiceForwarder implements Runnable {
   /** Returns undefined until kubeadm has finished, because the API server rejects the administrator until then. */
   #config(): ClientConfig | undefined {
     if (existsSync(path.join(path.dirname(this.#options.kubeconfig), 'tmp/kubeadm-progress.json'))) return undefined;
-    return attempt(() => loadKubeconfig(this.#options.kubeconfig));
+    return attempt(() => loadAdminConfig(this.#options.kubeconfig));
   }
 
   async sync(

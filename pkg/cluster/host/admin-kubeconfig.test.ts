@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { refreshedKubeconfig } from './admin-kubeconfig.ts';
+import { adminKubectlFlags, loadAdminConfig, refreshedKubeconfig } from './admin-kubeconfig.ts';
 
 const name = 'kubernetes-admin@kubernetes';
 const written = (certificate: string): string =>
@@ -59,4 +59,16 @@ test.each([
     users: entries,
     contexts: [{ name: 'mine' }, { name: 'kubernetes-admin@kubernetes' }],
   });
+});
+
+test("a context that the user selects in a node's admin.conf changes none of Coxswain's connections", () => {
+  const config = parse(written('')) as Config;
+  config.users[0]!.user = { token: 'admin' };
+  const before = loadAdminConfig('admin.conf', stringify(config));
+  config.clusters.unshift({ name: 'other', cluster: { server: 'https://other.example.com' } });
+  config.users.unshift({ name: 'jane', user: { token: 'jane' } });
+  config.contexts.unshift({ name: 'jane', context: { cluster: 'other', user: 'jane' } });
+  config['current-context'] = 'jane';
+  expect(loadAdminConfig('admin.conf', stringify(config))).toEqual(before);
+  expect(adminKubectlFlags(stringify(config))).toEqual(['--cluster=kubernetes', '--user=kubernetes-admin']);
 });

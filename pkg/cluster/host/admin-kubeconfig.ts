@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { attempt } from '../../base/errors.ts';
 import type { JsonValue } from '../../base/json.ts';
+import { type ClientConfig, parseKubeconfig } from '../../client/kubeconfig.ts';
 
 interface Entry {
   readonly name?: string;
@@ -59,6 +61,17 @@ export function adminEntries(text: string): string | undefined {
     'current-context': name,
     users: [admin.user],
   });
+}
+
+/** Reads a node's admin.conf. Its current context is ignored, because kubectl in the node's shell edits that file. */
+export function loadAdminConfig(file: string, text: string = readFileSync(file, 'utf8')): ClientConfig {
+  return parseKubeconfig(adminEntries(text) ?? text, { file });
+}
+
+/** Returns the flags that make kubectl ignore the current context of a node's admin.conf. */
+export function adminKubectlFlags(text: string): readonly string[] {
+  const admin = attempt(() => findAdmin(parse(text)));
+  return admin === undefined ? [] : [`--cluster=${admin.cluster.name}`, `--user=${admin.user.name}`];
 }
 
 /** Returns the entries of other clusters. Throws if the text is not a kubeconfig. */

@@ -3,13 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../base/assert.ts';
 import { untilAborted } from '../../base/signals.ts';
 import { canConnect } from '../../base/http/can-connect.ts';
-import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { Bootstrap, waitForClusterNodes, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { withServer } from '../host/admin-kubeconfig.ts';
+import { adminEntries, loadAdminConfig, withServer } from '../host/admin-kubeconfig.ts';
 import { poll } from '../host/poll.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../contracts/topology.ts';
@@ -61,7 +60,8 @@ export class QuickBootstrap extends Bootstrap<QuickOptions> {
       detail('starting');
       const startedMs = Date.now();
       await waitForControl(startedMs, control, signal);
-      await control.writeFile(externalAdminFile, outside(await control.readFile(adminFile)), 0o600);
+      const onNode = await control.readFile(adminFile);
+      await control.writeFile(externalAdminFile, outside(adminEntries(onNode) ?? onNode), 0o600);
       const report = await callControlApi(control, async (client) => {
         const admit = async (worker: ClusterNode): Promise<void> =>
           worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
@@ -102,7 +102,7 @@ export class QuickBootstrap extends Bootstrap<QuickOptions> {
 
 /** Calls the control API with the administrator's credentials from the node. */
 async function callControlApi<T>(node: NamespaceNode, use: (client: ControlClient) => Promise<T>): Promise<T> {
-  const credentials = parseKubeconfig(await node.readFile(adminFile), { file: adminFile });
+  const credentials = loadAdminConfig(adminFile, await node.readFile(adminFile));
   const client = new ControlClient({ socketPath: node.pathFromHere(controlSocket) }, credentials);
   return use(client).finally(() => client.close());
 }

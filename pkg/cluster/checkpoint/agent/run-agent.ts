@@ -3,11 +3,11 @@ import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
-import { loadKubeconfig } from '../../../client/kubeconfig.ts';
 import { CriClient } from '../../../cri/client/cri-client.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { defaultCriSocket } from '../../../kubeadm/config/defaults.ts';
 import { KeyedMutex } from '../../../kubelet/contracts/keyed-mutex.ts';
+import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
 import { NodeSession } from '../node/node-session.ts';
 import { VolumeCopies } from '../node/volume-copies.ts';
 import { CheckpointFiles } from '../objects/checkpoint-files.ts';
@@ -37,7 +37,7 @@ export async function runCheckpointAgent(nodeName: string, criSocket = defaultCr
     node: () => new NodeSession({ nodeName, cri, copies, stuckPods, stopControllers: stopControllerManager }),
     objects: async () => {
       const store = await etcd.openStore();
-      client ??= connectClient(loadKubeconfig(kubeadmPaths.adminConf), deps);
+      client ??= connectClient(loadAdminConfig(kubeadmPaths.adminConf), deps);
       return new ObjectSession({ store, checkpoints, client, clock });
     },
     inTurn: (session) =>

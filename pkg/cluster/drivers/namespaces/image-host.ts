@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
-import { loadKubeconfig } from '../../../client/kubeconfig.ts';
+import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
 import type { Runnable, ServiceDependencies } from '../../../base/lifecycle.ts';
 import { hostnameOfNode } from '../../contracts/topology.ts';
 import { readValue } from '../../host/proc.ts';
@@ -74,7 +74,7 @@ export function startJanitor(root: string, workDirectory: string): () => void {
 }
 
 export async function listUsersWith(kubeconfig: string, deps: ClientDependencies): Promise<readonly ImageUser[]> {
-  const client = connectClient(loadKubeconfig(kubeconfig), deps);
+  const client = connectClient(loadAdminConfig(kubeconfig), deps);
   return listImageUsers(client).finally(() => client.close());
 }
 

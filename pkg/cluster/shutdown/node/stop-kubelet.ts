@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { loadKubeconfig } from '../../../client/kubeconfig.ts';
+import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
 import { isRunning, readValue, signalProcess } from '../../host/proc.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { ControlClient } from '../../quick/control-client.ts';
@@ -21,7 +21,7 @@ export async function stopKubelet(): Promise<void> {
  */
 async function stopOnlyKubelet(): Promise<boolean> {
   if (!existsSync(controlSocket)) return false;
-  const client = new ControlClient({ socketPath: controlSocket }, loadKubeconfig(adminFile));
+  const client = new ControlClient({ socketPath: controlSocket }, loadAdminConfig(adminFile));
   const stopped = client.call('DELETE', '/kubelet').then(
     () => true,
     () => false,
