@@ -112,7 +112,7 @@ export class ClusterState implements LifecycleService {
 
   /** Returns those of all Services and EndpointSlices. */
   resourceVersions(): readonly string[] {
-    return [...this.#services.list(), ...this.#slices.list()].map(({ metadata }) => metadata.resourceVersion);
+    return [...this.#services.list(), ...this.#slices.list()].flatMap(({ metadata }) => metadata.resourceVersion ?? []);
   }
 
   /** Whether the Service has pods, of which none is ready. */
