@@ -44,10 +44,6 @@ const notNamed: Readonly<Record<string, readonly string[]>> = {
     'PodSpec.schedulingGates',
     'PodSpec.topologySpreadConstraints',
   ],
-  'the kubelet, which puts the name of the probe together': [
-    'Container.readinessProbe',
-    'EphemeralContainerCommon.readinessProbe',
-  ],
   'API server': ['PodSpec.automountServiceAccountToken'],
   controllers: ['EphemeralVolumeSource.volumeClaimTemplate', 'Toleration.tolerationSeconds'],
   'nobody on Linux': ['PodSecurityContext.windowsOptions', 'SecurityContext.windowsOptions'],
