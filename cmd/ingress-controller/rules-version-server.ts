@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import type { ClusterState } from '../../pkg/addons/ingress/cluster/cluster-state.ts';
 import type { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
+import { serveInOrder } from '../../pkg/base/http/http-order.ts';
 import { listen, stopListening } from '../../pkg/base/http/listen.ts';
 import type { Runnable } from '../../pkg/base/lifecycle.ts';
 import { aborted } from '../../pkg/base/signals.ts';
@@ -14,6 +15,7 @@ export function rulesVersionServer(directory: string, controller: IngressControl
   const server = createServer((_, response) => {
     response.end(controller.isUpToDate ? rulesVersion(state.resourceVersions()) : '');
   });
+  serveInOrder(server);
   return {
     name: 'rules version server',
     run: async (signal) => {
