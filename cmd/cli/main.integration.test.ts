@@ -20,7 +20,7 @@ function bash(script: string, variables: Readonly<Record<string, string>> = {}) 
 /** Writes the state directory of a stopped cluster. */
 function stoppedCluster(name: string): void {
   const directory = path.join(state, 'coxswain/clusters', name);
-  const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
+  const names = { context: 'kubernetes-admin@kubernetes', cluster: 'kubernetes', user: 'kubernetes-admin' };
   const entries = { names, cluster: { server: 'https://127.0.0.1:1' }, user: { token: name } };
   mkdirSync(directory, { recursive: true });
   writeFileSync(path.join(directory, 'kubeconfig'), withContext('', entries, true));
