@@ -39,6 +39,7 @@ import { gatewayControllerName } from './ingress/gateway/attach-routes.ts';
 import { GatewayApi } from './ingress/gateway/gateway-api.ts';
 import { LocalPathProvisioner } from './local-path/provisioner.ts';
 import { installGatewayApi, reinstallGatewayApi } from './ingress/gateway/install.ts';
+import { setUpGatewayApi } from './ingress/gateway/set-up.ts';
 import {
   backendTlsPolicies,
   gatewayClasses,
@@ -230,6 +231,13 @@ const trials = {
       start: () => undefined,
       then: { 'the CRDs are older': changeAll(customResourceDefinitions, { metadata: { annotations: olderRelease } }) },
     },
+  ],
+  'Gateway API setup for a checkpoint': [
+    async (client, deps, signal) => {
+      await setUpGatewayApi(client, { ...deps, signal });
+      await aborted(signal);
+    },
+    { customKinds: gatewayKinds, start: () => undefined },
   ],
   'Gateway API cleanup': [
     (client, deps, signal) => reinstallGatewayApi(client, { ...deps, signal }),
