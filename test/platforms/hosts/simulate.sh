@@ -21,9 +21,14 @@ if compgen -G "${node%/*}/../lib/libnode.so*" > /dev/null; then
   mkdir -p "$home/lib"
   mount --bind -o ro "${node%/*}/../lib" "$home/lib"
 fi
-printf '#!/bin/sh\nexec node "%s/package/dist/coxswain/start.cjs" "$@"\n' "$home" > "$home/bin/coxswain"
+# Other commands with the same home may be reading or running these files.
+write_if_changed() {
+  if [ ! -e "$1" ] || [ "$(cat "$1")" != "$2" ]; then printf '%s\n' "$2" > "$1"; fi
+}
+wrapper=$(printf '#!/bin/sh\nexec node "%s/package/dist/coxswain/start.cjs" "$@"' "$home")
+write_if_changed "$home/bin/coxswain" "$wrapper"
 chmod 755 "$home/bin" "$home/bin/coxswain"
-replace() { printf '%s\n' "$2" > "$home/${1##*/}"; chmod 644 "$home/${1##*/}"; mount --bind "$home/${1##*/}" "$1"; }
+replace() { write_if_changed "$home/${1##*/}" "$2"; chmod 644 "$home/${1##*/}"; mount --bind "$home/${1##*/}" "$1"; }
 
 for trait in $traits; do
   case $trait in
