@@ -52,7 +52,7 @@ test('a volume keeps its data when its pod is replaced', async () => {
 });
 
 test('a rollback restores objects and volumes, as in docs/checkpoints.md', async () => {
-  await type(`export COXSWAIN_CLUSTER=first; ${blockOf('docs/checkpoints.md', 'coxswain checkpoint')}`);
+  await type(blockOf('docs/checkpoints.md', 'coxswain checkpoint'));
   expect(await kubectl(['get', 'namespaces', '-o', 'name'])).not.toContain('namespace/test');
   await app.inClient('echo changed > /data/replaced');
   await kubectl(['delete', 'service/web', 'deployment/web']);
@@ -83,34 +83,39 @@ test(
   startTimeoutMs,
 );
 
-test(
-  'a stopped cluster starts with its volumes and Services',
-  async () => {
-    await app.inClient('echo kept > /data/stopped');
-    await coxswain('stop');
-    await expect(kubectl(['get', 'nodes'])).rejects.toThrow(/refused/);
-    await coxswain('start');
-    await app.prints('cat /data/stopped', 'kept');
-    await app.responds();
-  },
-  startTimeoutMs,
-);
+/** Adds the tests that both kinds of cluster must pass. They replace the cluster "first" with "second". */
+function testStopAndSave(fileName: string): void {
+  test(
+    'a stopped cluster starts with its volumes and Services',
+    async () => {
+      await app.inClient('echo kept > /data/stopped');
+      await coxswain('stop');
+      await expect(kubectl(['get', 'nodes'])).rejects.toThrow(/refused/);
+      await coxswain('start');
+      await app.prints('cat /data/stopped', 'kept');
+      await app.responds();
+    },
+    startTimeoutMs,
+  );
 
-test(
-  'a cluster from a saved file has the objects, volumes and Services of the time of the save',
-  async () => {
-    const file = `${user.home}/first.tar`;
-    await app.inClient('echo saved > /data/restored');
-    await coxswain('save', file);
-    await app.inClient('echo changed > /data/restored');
-    await kubectl(['delete', 'service', 'web']);
-    await coxswain('delete', 'first');
-    await coxswain('create', 'second', '--offline', `--from=${file}`);
-    await app.prints('cat /data/restored', 'saved');
-    await app.responds();
-  },
-  startTimeoutMs,
-);
+  test(
+    'a cluster from a saved file has the objects, volumes and Services of the time of the save',
+    async () => {
+      const file = `${user.home}/${fileName}`;
+      await app.inClient('echo saved > /data/restored');
+      await coxswain('save', file);
+      await app.inClient('echo changed > /data/restored');
+      await kubectl(['delete', 'service', 'web']);
+      await coxswain('delete', 'first');
+      await coxswain('create', 'second', '--offline', `--from=${file}`);
+      await app.prints('cat /data/restored', 'saved');
+      await app.responds();
+    },
+    startTimeoutMs,
+  );
+}
+
+testStopAndSave('kubeadm.tar');
 
 test('the pods of a disconnected node move to another one, and the node rejoins', async () => {
   await app.runsOn('web', ['w1-k8s', 'w2-k8s']);
@@ -126,6 +131,19 @@ test('delete leaves no cluster and no context', async () => {
   await coxswain('delete', 'second');
   expect(readdirSync(`${user.home}/state/coxswain/clusters`)).toEqual([]);
   expect(await kubectl(['config', 'get-contexts', '-o', 'name'])).toBe('');
+});
+
+describe('a quick cluster', () => {
+  beforeAll(async () => {
+    await coxswain('create', 'first', '--offline', '--quick', '--workers=1');
+    await app.deploy();
+  }, startTimeoutMs);
+
+  afterAll(() => coxswain('delete', '--all'), startTimeoutMs);
+
+  test('a pod reaches a Service by its name', () => app.responds());
+
+  testStopAndSave('quick.tar');
 });
 
 test(
