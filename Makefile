@@ -18,7 +18,7 @@ TEST_BUILD = COXSWAIN_TEST_BUILD=1 $(RUN_TESTS) --install $(call switch_flag,STR
 COSTS := node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
   --import tsx test/bench/costs/run.ts
 
-# The cluster targets call "coxswain cluster". docs/clusters.md lists their variables.
+# The cluster targets call "coxswain cluster". docs/reference/configuration.md lists their variables.
 # MACHINES is 1.36.0's name of DRIVER.
 NODE_DRIVER := $(or $(DRIVER),$(MACHINES))
 value_flag = $(if $($(1)),--$(2)=$($(1)))

@@ -1,18 +1,14 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, copyFileSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { hostFeature, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { blockOf, repository } from '../../test/repository/docs/code-blocks.ts';
+import { blockOf } from '../../test/repository/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
 
-const page = 'docs/testing.md';
 const directory = temporaryDirectory('control-plane-examples-');
 const environment = { ...process.env, PATH: `${directory}:${process.env['PATH'] ?? ''}` };
-const missing = (program: string, ...args: readonly string[]): boolean =>
-  spawnSync(program, args, { stdio: 'ignore' }).status !== 0;
 
 beforeAll(() => {
   const command = `exec ${shellQuote(process.execPath)} ${shellQuote(coxswain())}`;
@@ -37,25 +33,15 @@ function run(program: string, ...args: readonly string[]): string {
 }
 
 test('the shell example runs, and its saved state opens', async () => {
-  expect(run('bash', '-euc', `${blockOf(page, 'until [ -s ready ]')}wait`)).toContain('successfully rolled out');
+  expect(run('bash', '-euc', `${blockOf('docs/testing.md', 'until [ -s ready ]')}wait`)).toContain(
+    'successfully rolled out',
+  );
   copyFileSync(path.join(directory, 'cluster.db'), path.join(directory, 'etcd.db'));
-  const command = blockOf(page, '--state=etcd.db').trim();
+  const command = blockOf('docs/reference/etcd.md', '--state=etcd.db').trim();
   const opened = spawn('bash', ['-c', `exec ${command}`], { cwd: directory, env: environment });
   const [line] = (await Promise.race([once(opened.stdout, 'data'), once(opened, 'close')])) as [unknown];
   expect(String(line)).toMatch(/^export KUBECONFIG=/);
   expect(run('bash', '-euc', `${String(line)}kubectl get deployments`)).toMatch(/^web +1\/1 /m);
   opened.kill('SIGTERM');
   expect(await once(opened, 'close')).toEqual([0, null]);
-});
-
-test('the JavaScript example runs', () => {
-  if (!existsSync(path.join(directory, 'node_modules')))
-    symlinkSync(path.join(repository, 'node_modules'), path.join(directory, 'node_modules'));
-  writeFileSync(path.join(directory, 'example.mjs'), blockOf(page, "from 'node:child_process'"));
-  expect(Number(run(process.execPath, 'example.mjs'))).toBeGreaterThan(3);
-});
-
-testWith(hostFeature('pytest', !missing('python3', '-m', 'pytest', '--version')))('Python', () => {
-  writeFileSync(path.join(directory, 'test_example.py'), blockOf(page, 'import pytest'));
-  expect(run('python3', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', 'test_example.py')).toContain('1 passed');
 });

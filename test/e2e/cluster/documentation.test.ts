@@ -77,8 +77,8 @@ spec:
 });
 
 test('the VerticalPodAutoscaler is installed', async () => {
-  const [, file = ''] = blockOf('docs/clusters.md', 'vpa.yaml').trim().split(' -f ');
-  expect(await run(blockOf('docs/clusters.md', 'vpa.yaml'))).toContain('created');
+  const [, file = ''] = blockOf('docs/reference/clusters.md', 'vpa.yaml').trim().split(' -f ');
+  expect(await run(blockOf('docs/reference/clusters.md', 'vpa.yaml'))).toContain('created');
   await run(`kubectl delete -f ${file}`);
 });
 

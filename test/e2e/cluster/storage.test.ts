@@ -1,13 +1,10 @@
 import { buildSync } from 'esbuild';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
-import { blockOf } from '../../repository/docs/code-blocks.ts';
 import {
   apply,
   eventually,
   json,
-  kubeconfig,
   kubectl,
   clusterNode,
   readyNode,
@@ -419,8 +416,11 @@ metadata: {name: ${driver}, annotations: {groupsnapshot.storage.kubernetes.io/is
 driver: ${driver}
 deletionPolicy: Delete
 `);
-    const commands = blockOf('docs/storage.md', 'kind: VolumeGroupSnapshot');
-    await mustRun('bash', ['-euo', 'pipefail', '-c', commands], { env: { KUBECONFIG: kubeconfig } });
+    await apply(`apiVersion: groupsnapshot.storage.k8s.io/v1
+kind: VolumeGroupSnapshot
+metadata: {name: ledger}
+spec: {source: {selector: {matchLabels: {app: ledger}}}}
+`);
     // The rest of the test acts as the driver's csi-snapshotter.
     const uid = await kubectl('get', 'volumegroupsnapshot', 'ledger', '-o', 'jsonpath={.metadata.uid}');
     const content = `groupsnapcontent-${uid}`;

@@ -82,10 +82,10 @@ test("a local image serves pods through its Service's name, and other containers
 });
 
 test('the documented example starts a cluster, uses a local image and exits', async () => {
-  const program = blockOf('docs/testing.md', 'my-app:latest').replace('my-app:latest', localImage);
+  const program = blockOf('docs/testing.md', 'my-app:latest').replaceAll('my-app:latest', localImage);
   // Inside the checkout, the package resolves by its own name, as in a project that installed it.
   const file = path.resolve('.cache/containers/page.mjs');
-  writeFileSync(file, `const myPod = ${JSON.stringify(pod('mine', serve).body)};\n${program}`);
+  writeFileSync(file, program);
   await promisify(execFile)(process.execPath, [file]);
 });
 

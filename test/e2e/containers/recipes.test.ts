@@ -19,7 +19,7 @@ const testWith = (tool: string): jest.It => (findExecutable(tool) === undefined 
 
 /** Writes a code block of the manual to a file, runs a command beside it, and returns the command's output. */
 async function run(block: string, file: string, [program = '', ...args]: readonly string[]): Promise<string> {
-  writeFileSync(path.join(directory, file), block.replace(/ghcr\.io\/[\w/-]+/, image));
+  writeFileSync(path.join(directory, file), block.replace('localhost/coxswain', image));
   const env = { ...process.env, GOPROXY: 'off' };
   return (await promisify(execFile)(program, args, { cwd: directory, env })).stdout;
 }

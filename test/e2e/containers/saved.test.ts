@@ -223,7 +223,7 @@ test('an invalid file is rejected before any container is created', async () => 
 
 test('the documented example prepares a cluster, and starts from it', async () => {
   const prepared = path.join(folder, 'prepared.tar');
-  const program = blockOf('docs/testing.md', 'withSavedCluster').replace('prepared.tar', prepared);
+  const program = blockOf('docs/reference/library.md', 'withSavedCluster').replace('prepared.tar', prepared);
   // Inside the checkout, the package resolves by its own name, as in a project that installed it.
   const script = path.resolve('.cache/containers/saved-page.mjs');
   writeFileSync(script, `const installOperator = async () => undefined;\n${program}`);

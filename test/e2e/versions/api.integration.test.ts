@@ -1,4 +1,4 @@
-/** Uses each feature that docs/versions.md lists for the API server of 1.37 and 1.38, on the built programs. */
+/** Uses the new features of the API server of 1.37 and 1.38, on the built programs. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';

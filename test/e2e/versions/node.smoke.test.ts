@@ -1,4 +1,4 @@
-/** Uses the features of 1.37 and 1.38 in docs/versions.md that need a real node. */
+/** Uses the features of 1.37 and 1.38 that need a real node. */
 import { X509Certificate } from 'node:crypto';
 import { copyFileSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * Uses each feature that docs/versions.md lists for the controllers and the scheduler of 1.37 and 1.38, on the built
+ * Uses the features that are new in the controllers and the scheduler of 1.37 and 1.38, on the built
  * programs. The nodes have no kubelet, so a pod keeps the status that a test gives it, and a deleted pod stays.
  */
 import { HttpsPeer } from '../../../pkg/apiserver/testdata/https-peer.ts';

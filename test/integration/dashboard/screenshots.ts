@@ -8,7 +8,7 @@ import { serveDashboard } from './serve.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
 /** Writes the screenshots of the README and the manual. Run it with `make screenshots`. */
-const directory = path.join(__dirname, 'shots');
+const directory = path.join(__dirname, '../../../docs/screenshots');
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 

@@ -76,7 +76,7 @@ test("a new kubeadm cluster and the manual's examples have no findings", async (
       workloads,
       gatewayAndClaim,
       blockOf('docs/storage.md', 'kind: VolumeSnapshot\n'),
-      blockOf('docs/clusters.md', 'vpa.yaml'),
+      blockOf('docs/reference/clusters.md', 'vpa.yaml'),
     ].join('\n'),
   );
   await expectNoFindings();

@@ -1,17 +1,20 @@
 import vm from 'node:vm';
-import { VirtualClock } from '../../../pkg/base/clock.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import type { ControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import * as library from '../../../pkg/embedded/library.ts';
 import { blockOf } from './code-blocks.ts';
 
 /** Runs an example from the testing guide, and returns the control plane that it starts. */
 function runExample(marker: string): Promise<ControlPlane> {
-  const example = blockOf('docs/testing.md', marker);
-  const run = vm.runInThisContext(`async ({ startControlPlane, VirtualClock }) => {
+  const example = blockOf('docs/testing.md', marker).replace(
+    /^import (.*) from 'coxswain\/testing'/,
+    'const $1 = library',
+  );
+  const run = vm.runInThisContext(`async (library) => {
     ${example}
     return controlPlane;
   }`) as (imports: object) => Promise<ControlPlane>;
-  return run({ startControlPlane, VirtualClock });
+  return run(library);
 }
 
 async function send(controlPlane: ControlPlane, path: string, object?: object): Promise<[number, string]> {

@@ -33,7 +33,7 @@ ${commands}`;
 const testWithEtcd = testWith(rootNamespaces, installed('ip'), hostFeature('etcd 3.5', tools35.present));
 
 testWithEtcd('the etcd example starts one member of three', () => {
-  const command = blockOf('docs/servers.md', 'coxswain etcd --name');
+  const command = blockOf('docs/reference/etcd.md', 'coxswain etcd --name');
   const split = command.indexOf('--initial-cluster ');
   const members = [1, 2, 3].map((n) =>
     n === 1
@@ -52,7 +52,7 @@ until etcdctl endpoint health --cluster > health 2> /dev/null && test "$(wc -l <
 testWithEtcd('the backup example saves and restores a snapshot', () => {
   const output = runIsolated(`coxswain etcd --data-dir first 2> /dev/null &
 until etcdctl put a 1 2> /dev/null; do sleep 0.2; done
-${blockOf('docs/servers.md', 'snapshot restore')}
+${blockOf('docs/reference/etcd.md', 'snapshot restore')}
 ls /var/lib/etcd /var/lib/upstream`);
   expect(output).toMatch(/TOTAL SIZE[^]*\/var\/lib\/etcd:\nmember\n\n\/var\/lib\/upstream:\nmember\n/);
 });
