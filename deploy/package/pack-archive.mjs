@@ -5,6 +5,7 @@ import { execSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { rewriteSourceLinks } from './manual-links.mjs';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const [directory] = process.argv.slice(2);
@@ -20,6 +21,7 @@ const staged = mkdtempSync(path.join(tmpdir(), 'coxswain-archive-'));
 try {
   for (const file of ['LICENSE', 'README.md', ...manifest.files.filter((pattern) => !pattern.startsWith('!'))])
     cpSync(path.join(root, file), path.join(staged, file), { recursive: true });
+  rewriteSourceLinks(staged, manifest);
   writeFileSync(path.join(staged, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   // Through a shell, because npm is a batch file on Windows.
   const name = execSync('npm pack --silent', { cwd: staged, encoding: 'utf8' }).trim();

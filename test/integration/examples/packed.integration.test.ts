@@ -1,7 +1,7 @@
 // Installs the packed archive and uses it with this checkout's Jest, client and compiler, so nothing is downloaded.
 // installed.test.ts does the same with the registry's newest packages.
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { repository } from '../../repository/docs/code-blocks.ts';
@@ -41,6 +41,17 @@ beforeAll(async () => {
 test('the archive installs no other packages, and includes the notices of bundled ones', () => {
   expect(installed).toEqual(['coxswain']);
   expect(readFileSync(inProject('node_modules/coxswain/dist/THIRD-PARTY-NOTICES.txt'), 'utf8')).toMatch(/^yaml \d/m);
+});
+
+test('the links and pictures of the packed manual lead to files of the package', () => {
+  const root = inProject('node_modules/coxswain');
+  const documents = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.md'));
+  const targets = documents.flatMap((document) => {
+    const links = readFileSync(path.join(root, document), 'utf8').matchAll(/\]\((?!https?:)([^)#\s]+)/g);
+    return [...links].map(([, target = '']) => path.join(path.dirname(document), target));
+  });
+  expect(targets).toContain('docs/screenshots/workloads.png');
+  expect(targets.filter((target) => !existsSync(path.join(root, target)))).toEqual([]);
 });
 
 test("the manual's test with fake nodes passes", () => {
