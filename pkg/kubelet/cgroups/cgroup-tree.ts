@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdir, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { mkdir, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { attempt, errorCode, ignoreErrno, isNotFound } from '../../base/errors.ts';
+import { attempt, errorCode, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { type CgroupDetails, containerDirectory, readDetails } from './cgroup-details.ts';
 import { type CgroupUsage, readUsage } from './cgroup-usage.ts';
@@ -180,9 +180,11 @@ export class CgroupTree {
     const parts = name.split('/').filter((part) => part !== '');
     for (let depth = 0; depth < parts.length; depth++) {
       const parent = path.join(root, ...parts.slice(0, depth));
-      const available = (await readFile(path.join(parent, 'cgroup.controllers'), 'utf8')).trim().split(' ');
+      const controlFile = path.join(parent, 'cgroup.subtree_control');
+      const available = readWords(path.join(parent, 'cgroup.controllers'));
+      const enabled = attempt(() => readWords(controlFile), 'ENOENT') ?? [];
       for (const controller of v2Controllers.filter((candidate) => available.includes(candidate))) {
-        await this.#write(path.join(parent, 'cgroup.subtree_control'), `+${controller}`);
+        if (!enabled.includes(controller)) await this.#write(controlFile, `+${controller}`);
       }
     }
   }
@@ -314,7 +316,7 @@ export class CgroupTree {
     const directory = existsSync(pod) ? containerDirectory(pod, containerId) : undefined;
     if (directory === undefined) return undefined;
     const processes = new Set<number>();
-    await collectProcesses(directory, processes);
+    collectProcesses(directory, processes);
     return { limits: await this.read(path.join(name, path.basename(directory))), processes: [...processes] };
   }
 
@@ -329,14 +331,14 @@ export class CgroupTree {
   /** Returns the process ids in the cgroup and below it, in any hierarchy. */
   async processes(name: string): Promise<readonly number[]> {
     const found = new Set<number>();
-    for (const mount of this.#everywhere) await collectProcesses(path.join(mount.path, name), found);
+    for (const mount of this.#everywhere) collectProcesses(path.join(mount.path, name), found);
     return [...found];
   }
 
   /** Counts the processes in the cgroup and its descendants. The runtime adds them to every hierarchy. */
   async processCount(name: string): Promise<number> {
     const found = new Set<number>();
-    await collectProcesses(this.#directory('memory', name) ?? this.#directory('cpu', name) ?? '', found);
+    collectProcesses(this.#directory('memory', name) ?? this.#directory('cpu', name) ?? '', found);
     return found.size;
   }
 
@@ -346,10 +348,9 @@ export class CgroupTree {
    */
   async remove(name: string): Promise<boolean> {
     const [last] = this.#hierarchies;
-    let gone = true;
-    for (const mount of this.#everywhere.filter((each) => each !== last))
-      gone = (await removeTree(path.join(mount.path, name))) && gone;
-    return gone && (last === undefined || removeTree(path.join(last.path, name)));
+    const others = this.#everywhere.filter((mount) => mount !== last);
+    const removed = await Promise.all(others.map((mount) => removeTree(path.join(mount.path, name))));
+    return !removed.includes(false) && (last === undefined || removeTree(path.join(last.path, name)));
   }
 
   /**
@@ -408,8 +409,8 @@ async function inheritCpuset(root: string, name: string): Promise<void> {
   for (let depth = 1; depth <= parts.length; depth++) {
     for (const file of ['cpuset.cpus', 'cpuset.mems']) {
       const own = path.join(root, ...parts.slice(0, depth), file);
-      if ((await readFile(own, 'utf8')).trim() !== '') continue;
-      await writeFile(own, await readFile(path.join(root, ...parts.slice(0, depth - 1), file), 'utf8'));
+      if (readFileSync(own, 'utf8').trim() !== '') continue;
+      await writeFile(own, readFileSync(path.join(root, ...parts.slice(0, depth - 1), file), 'utf8'));
     }
   }
 }
@@ -420,14 +421,21 @@ function directoriesOf(directory: string): readonly string[] {
   return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 
-async function collectProcesses(directory: string, found: Set<number>): Promise<void> {
-  for (const child of directoriesOf(directory)) await collectProcesses(path.join(directory, child), found);
+function readWords(file: string): readonly string[] {
+  return readFileSync(file, 'utf8').trim().split(' ');
+}
+
+function collectProcesses(directory: string, found: Set<number>): void {
+  for (const child of directoriesOf(directory)) collectProcesses(path.join(directory, child), found);
   // ENODEV: it was removed between open and read.
-  const text = await readFile(path.join(directory, 'cgroup.procs'), 'utf8').catch(ignoreErrno('ENOENT', 'ENODEV'));
+  const text = attempt(() => readFileSync(path.join(directory, 'cgroup.procs'), 'utf8'), 'ENOENT', 'ENODEV');
   for (const line of text?.split('\n') ?? []) if (line !== '') found.add(Number(line));
 }
 
 async function removeTree(directory: string): Promise<boolean> {
+  const removeIfUnused = (): Promise<boolean> => rmdir(directory).then(() => true, isNotFound);
+  // The runtime has usually removed the children.
+  if (await removeIfUnused()) return true;
   for (const child of directoriesOf(directory)) await removeTree(path.join(directory, child));
-  return rmdir(directory).then(() => true, isNotFound);
+  return removeIfUnused();
 }

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import type { ServiceDependencies } from '../../base/lifecycle.ts';
+import { sameJson } from '../../base/same-json.ts';
 import type { Pod, PodCondition, ResourceRequirements } from '../../generated/types/core-v1.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { containerResizes } from '../pod/container-resize.ts';
@@ -288,8 +289,9 @@ export class PodAllocations {
   async #hold(uid: string, change: (held: PodAmounts) => PodAmounts): Promise<void> {
     const entry = this.#entries.get(uid);
     if (entry === undefined) return;
-    entry.record = { ...entry.record, held: change(entry.record.held) };
-    entry.unsaved = true;
+    const held = change(entry.record.held);
+    entry.unsaved ||= !sameJson(held, entry.record.held);
+    entry.record = { ...entry.record, held };
     await this.save(uid);
   }
 
@@ -302,8 +304,13 @@ export class PodAllocations {
     if (entry?.unsaved !== true) return;
     entry.unsaved = false;
     const file = path.join(this.#deps.podDir(uid), recordFile);
-    await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
-    await writeStateFile(file, entry.record);
+    try {
+      await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
+      await writeStateFile(file, entry.record);
+    } catch (err) {
+      entry.unsaved = true;
+      throw err;
+    }
   }
 }
 

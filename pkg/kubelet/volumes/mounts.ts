@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, realpath, rmdir, stat } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { mkdtemp, realpath, rmdir, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -58,6 +59,7 @@ export interface Mounter {
 
 /** Decodes the octal escapes of /proc/self/mountinfo: a space is \040. */
 function unescape(text: string): string {
+  if (!text.includes('\\')) return text;
   return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
 
@@ -85,11 +87,13 @@ export function readMountinfo(mountinfo: string): readonly MountPoint[] {
 }
 
 function isInside(directory: string): (mount: MountPoint) => boolean {
-  return ({ path }) => path === directory || path.startsWith(`${directory === '/' ? '' : directory}/`);
+  const prefix = directory === '/' ? '/' : `${directory}/`;
+  return ({ path }) => path === directory || path.startsWith(prefix);
 }
 
+/** Synchronous inside: no disk is involved, and the kernel returns only one page for each call of the thread pool. */
 async function mounts(): Promise<readonly MountPoint[]> {
-  return readMountinfo(await readFile('/proc/self/mountinfo', 'utf8'));
+  return readMountinfo(readFileSync('/proc/self/mountinfo', 'utf8'));
 }
 
 /**

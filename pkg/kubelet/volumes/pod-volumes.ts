@@ -326,9 +326,11 @@ export class PodVolumes implements Runnable {
     for (const point of await mounter.below(path.join(this.#deps.rootDir, 'plugins/kubernetes.io')))
       if (isMountedDevice(this.#deps.rootDir, uid, point)) await mounter.unmount(point);
     await csi.tearDown(uid);
-    for (const point of await mounter.below(directory)) await mounter.unmount(point);
-    if ((await mounter.below(directory)).length > 0)
+    const remaining = await mounter.below(directory);
+    for (const point of remaining) await mounter.unmount(point);
+    if (remaining.length > 0 && (await mounter.below(directory)).length > 0) {
       throw new KubeletError('volume', `found remaining mounts under ${directory}`);
+    }
     await this.#deps.images.release(uid, directory);
     await unlinkLocalDevices(this.#deps.rootDir, uid);
     await removeTree(directory);
