@@ -1,9 +1,10 @@
 import { controllerOf } from '../../api/meta/accessors.ts';
+import { ClientError } from '../../client/client-error.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { pods, replicaSets, replicationControllers } from '../../client/resources.ts';
 import type { ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { controllerReferenceTo } from '../pod-control.ts';
+import { controllerReferenceTo, PodControl } from '../pod-control.ts';
 import { ControllerRig, withRig } from '../testing/rig.ts';
 import { replicaSetController } from './replicaset-controller.ts';
 import { replicationController } from './replication-controller.ts';
@@ -73,4 +74,23 @@ test('a ReplicaSet that is being deleted no longer reports that it cannot create
     const conditions = (): readonly unknown[] => rig.server.get(replicaSets, 'x/web')?.status.conditions ?? [];
     await rig.until('the condition is removed', () => conditions().length === 0);
   });
+});
+
+test('a ReplicaSet in a terminating namespace does not ask for a pod again at each event', async () => {
+  const details = { causes: [{ reason: 'NamespaceTerminating' }] };
+  const rejection = new ClientError('forbidden', 'terminating', { status: 403, reason: 'Forbidden', details });
+  const create = jest.spyOn(PodControl.prototype, 'create').mockRejectedValue(rejection);
+  await withRig([replicaSetController], async (rig) => {
+    rig.server.seed(replicaSets, {
+      apiVersion: 'apps/v1',
+      kind: 'ReplicaSet',
+      metadata: { namespace: 'x', name: 'web' },
+      spec: { replicas: 5, selector: { matchLabels: labels }, template },
+      status: { replicas: 0 },
+    } as ReplicaSet);
+    await rig.until('a pod is requested', () => create.mock.calls.length > 0);
+    rig.server.seed(pods, pod('orphan', 'Running', { labels }));
+    await rig.until('the pod is counted', () => rig.server.get(replicaSets, 'x/web')?.status.replicas === 1);
+    expect(create).toHaveBeenCalledTimes(1);
+  }).finally(() => create.mockRestore());
 });

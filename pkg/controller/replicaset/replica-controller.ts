@@ -139,8 +139,10 @@ export class ReplicaController<T extends ApiObject> {
       await this.#control.create(owner.object, podFromTemplate(owner.template, owner.object), signal);
     });
     if (failure === undefined) return undefined;
+    // The expectation stays open, as upstream's does. Otherwise each event of a terminating pod would cause a request.
+    if (isNamespaceTerminating(failure)) return undefined;
     this.#expectations.creationObserved(key, count - succeeded);
-    return isNamespaceTerminating(failure) ? undefined : { reason: 'FailedCreate', message: errorMessage(failure) };
+    return { reason: 'FailedCreate', message: errorMessage(failure) };
   }
 
   async #delete(
