@@ -6,9 +6,10 @@ import { defaultColumns, defaultRow } from '../../columns.ts';
 import { strategy, withMembers, withMetadata, mapMember, setAbsent, mapItems } from '../../strategy.ts';
 import { isFormatKnown } from '../../structural/formats.ts';
 import { structuralOf } from '../../structural/schema.ts';
-import { definitionErrors, definitionStatusErrors } from './definition-errors.ts';
+import { definitionErrors, definitionStatusErrors, hasNewSpec } from './definition-errors.ts';
 import { schemaOf, versionsOf } from './definition-parts.ts';
 import { schemasBelow } from './structural-errors.ts';
+import { sharedParts } from './version-shapes.ts';
 import { runSliced, shouldYield, spend, type Sliced } from '../../../base/work.ts';
 import { compilePattern } from '../../../cel/safe-pattern.ts';
 import { compileNodeSteps, type RuleOptions } from '../../structural/rule-compiler.ts';
@@ -104,6 +105,13 @@ function setWarnings(object: JsonObject, old: JsonObject | undefined): readonly 
     );
 }
 
+/** A schema that all versions share is validated once. */
+function validatedSchemas(object: JsonObject): readonly JsonObject[] {
+  const versions = versionsOf(object);
+  const shared = schemaOf(sharedParts(versions));
+  return shared === undefined ? versions.map(schemaOf).filter(isJsonObject) : [shared];
+}
+
 /** Compiles rules and patterns in steps, so that validation finds them compiled. */
 function* compileAhead(schema: JsonObject, isRoot: boolean, options: RuleOptions): Sliced<void> {
   if (shouldYield()) yield;
@@ -156,12 +164,14 @@ export const customResourceDefinition = perFeatures(
     *validateInSteps(object, old, part) {
       if (part === 'status' && old !== undefined) return definitionStatusErrors(object);
       const options = ruleOptions(features, old);
-      for (const schema of versionsOf(object).map(schemaOf).filter(isJsonObject))
-        yield* compileAhead(schema, true, options);
+      if (hasNewSpec(object, old)) {
+        for (const schema of validatedSchemas(object)) yield* compileAhead(schema, true, options);
+      }
       yield;
       return yield* definitionErrors(object, old, options);
     },
     warnings: (object, old) => {
+      if (!hasNewSpec(object, old)) return [];
       const before = old === undefined ? new Set<string>() : unknownFormats(old);
       const formats = [...unknownFormats(object)]
         .filter((format) => !before.has(format))

@@ -1,5 +1,6 @@
 /** Validation of CustomResourceDefinitions, in upstream's order and with its messages. */
 import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty, textsOf } from '../../../base/json.ts';
+import { sameJson } from '../../../base/same-json.ts';
 import { at, type FieldError } from '../../behavior.ts';
 import { immutable, invalid, oneOf, required } from '../../field-errors.ts';
 import { checkDns1035Label, checkDns1123Subdomain } from '../../names.ts';
@@ -14,6 +15,11 @@ import { isListed } from '../../list-search.ts';
 import type { Sliced } from '../../../base/work.ts';
 import type { RuleOptions } from '../../structural/rule-compiler.ts';
 
+/** A stored spec stays valid, so a change of the metadata does not repeat the costly checks of its schemas. */
+export function hasNewSpec(object: JsonObject, old: JsonObject | undefined): boolean {
+  return old === undefined || !sameJson(specOf(object), specOf(old));
+}
+
 export function* definitionErrors(
   object: JsonObject,
   old: JsonObject | undefined,
@@ -27,7 +33,7 @@ export function* definitionErrors(
     if (name !== expected) errors.push(invalid(`metadata.${field}`, name, 'must be spec.names.plural+"."+spec.group'));
   }
   errors.push(
-    ...(yield* specErrors(object, old, rules)),
+    ...(hasNewSpec(object, old) ? yield* specErrors(object, old, rules) : []),
     ...(old === undefined ? [] : changeErrors(object, old)),
     ...definitionStatusErrors(object),
     ...storedVersionErrors(object),

@@ -72,6 +72,9 @@ test.each([
   const errors = (next: JsonObject, before: JsonObject): number =>
     behavior?.validateUpdate?.(next, before).length ?? -1;
   expect([errors(old, old), errors(sound, old), errors(sound, sound)]).toEqual([0, 0, 0]);
+  const spec = old['spec'] as JsonObject;
+  const withShortName = { ...old, spec: { ...spec, names: { ...(spec['names'] as JsonObject), shortNames: ['t'] } } };
+  expect(errors(withShortName, old)).toBe(0);
   expect(errors(old, sound)).toBeGreaterThan(0);
 });
 

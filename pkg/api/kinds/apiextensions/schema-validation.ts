@@ -112,9 +112,10 @@ const rootFields = [
 
 /** Reports only the first keyword that is not allowed, as upstream does. */
 function rootErrors(schema: JsonObject, path: string): readonly FieldError[] {
-  const shown = displaySchema(schema);
+  // The properties are allowed, and they are nearly all of a schema.
+  const keywords = displaySchema({ ...schema, properties: undefined });
   const [name] =
-    Object.entries(shown).find(
+    Object.entries(keywords).find(
       ([field, value]) =>
         value !== null &&
         value !== '' &&
@@ -133,7 +134,7 @@ function rootErrors(schema: JsonObject, path: string): readonly FieldError[] {
   return [
     invalid(
       path,
-      shown,
+      displaySchema(schema),
       `only [${rootFields.join(' ')}] fields are allowed at the root of the schema if the status subresource is enabled`,
     ),
   ];
