@@ -25,6 +25,8 @@ export interface ContainerdConfigOptions {
  * Non-root pods can bind ports below 1024, which is the default of containerd 2. Its other new default,
  * `enable_unprivileged_icmp`, is not set, because containerd 1.x also applies it to pods with a user namespace.
  *
+ * containerd brings up a pod's loopback interface itself. The CNI plugin for that costs two more processes for each pod.
+ *
  * Unless pulls are synced, a power cut leaves images with empty files, which containerd never pulls again.
  *
  * As on kind, the CRI plugin pulls images itself, and not through the transfer service. The handler `test-handler` is
@@ -71,6 +73,7 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
     bin_dir = "/opt/cni/bin"
     conf_dir = "/etc/cni/net.d"
     max_conf_num = 1
+    use_internal_loopback = true
   [plugins."io.containerd.grpc.v1.cri".registry]
     config_path = "/etc/containerd/certs.d"
 `;
