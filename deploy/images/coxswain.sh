@@ -31,7 +31,7 @@ case "$1" in
   etcd) young=8 growth=100; export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ;;
   # These create much short-lived garbage. Collecting it took a fifth of a busy scheduler's time with 1 MB, and a fifth
   # of kube-controller-manager's with 4 MB while it created 1,000 pods.
-  kube-scheduler | kube-controller-manager) young=8 ;;
+  kube-scheduler | kube-controller-manager | single-node) young=8 ;;
   # kube-proxy keeps most of what it allocates at startup. Parallel collection of the rest costs a tenth of its time.
   kube-proxy) young=2 growth=100 collector=--single-threaded-gc ;;
   kube-apiserver | all-in-one) young=16 growth=100 allocator=/usr/lib/$(uname -m)-linux-gnu/libjemalloc.so.2 ;;

@@ -18,15 +18,19 @@ export function startScript(bin: string, name: string, bundles = bin): string {
       : ['', ''];
   // A drop-in of services.ts sets this variable.
   const nodeFlags = name === 'kubelet' ? ' $KUBELET_ROOTLESS_ARGS' : '';
+  const youngMb = name === 'coxswain' ? '$young' : '1';
+  const prepare =
+    name === 'coxswain' ? 'young=1; [ "$1" != single-node ] || young=8' : `set -- ${name} "$@"${nodeFlags}`;
   const usesServices = name === 'kubeadm' || serviceCommands.includes(name);
   const scripts = usesServices ? ` ${scriptsVariable}=${shellQuote(binFiles.scripts.pathIn(bin))}` : '';
   return `#!/bin/bash
 export MALLOC_ARENA_MAX=1${malloc}${scripts}
-${name === 'coxswain' ? '' : `set -- ${name} "$@"${nodeFlags}\n`}program=${shellQuote(`${bundles}/programs/start.cjs`)}
+${prepare}
+program=${shellQuote(`${bundles}/programs/start.cjs`)}
 [ -e "$program" ] || program=${shellQuote(`${bundles}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=
 [ -e "$node" ] || node=${shellQuote(process.execPath)}
-exec -a ${name} "$node" \${snapshot:+--snapshot-blob=$snapshot} --max-semi-space-size=1${flags} "$program" "$@"
+exec -a ${name} "$node" \${snapshot:+--snapshot-blob=$snapshot} --max-semi-space-size=${youngMb}${flags} "$program" "$@"
 `;
 }
