@@ -12,7 +12,7 @@ cas=/etc/ssl/certs/ca-certificates.crt
 
 build_in_root() {
   # Only the keys that the image build trusts can sign the index.
-  gpg --homedir "$build" --dearmor < "$source/deploy/images/debian-archive-keyring.asc" > "$build/keyring.gpg"
+  gpg --no-permission-warning --homedir "$build" --dearmor < "$source/deploy/images/debian-archive-keyring.asc" > "$build/keyring.gpg"
   echo 'installing Debian 13 and its Node.js into a temporary directory'
   debootstrap --variant=minbase --keyring="$build/keyring.gpg" --force-check-gpg trixie "$root" \
     "${DEBIAN_MIRROR:-http://deb.debian.org/debian}" | sed -n '/^[WE]:/p'

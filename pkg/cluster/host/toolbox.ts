@@ -15,6 +15,14 @@ export type Command = readonly [string, ...string[]];
 
 export const standardPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
+type NamespaceKind = 'mount' | 'net' | 'pid';
+
+/** The flags name each file, because with --target, nsenter would try to enter the others before the user namespace. */
+function namespaceFlags(pid: number, kinds: readonly NamespaceKind[]): readonly string[] {
+  const others = kinds.map((kind) => `--${kind}=/proc/${pid}/ns/${kind === 'mount' ? 'mnt' : kind}`);
+  return [...joinUserNamespaceFlags(pid), ...others];
+}
+
 /**
  * Runs the tools of the nodes' root filesystem on the host, which therefore needs none of its own. Without a root
  * filesystem, as in the state directory of release 1.36.0, it runs the host's tools.
@@ -41,10 +49,14 @@ export class Toolbox {
   }
 
   /** Wraps a command so that it runs in the user namespace of a process, and in the given other ones. */
-  enter(pid: number, kinds: readonly ('mount' | 'net' | 'pid')[], command: readonly string[]): Command {
-    // The flags name each file, because with --target, nsenter would try to enter the others before the user namespace.
-    const others = kinds.map((kind) => `--${kind}=/proc/${pid}/ns/${kind === 'mount' ? 'mnt' : kind}`);
-    return this.nsenter([...joinUserNamespaceFlags(pid), ...others, '--', ...command]);
+  enter(pid: number, kinds: readonly NamespaceKind[], command: readonly string[]): Command {
+    return this.nsenter([...namespaceFlags(pid, kinds), '--', ...command]);
+  }
+
+  /** Enters all of those namespaces, and the root of the process. In a chroot, its mount namespace has another root. */
+  enterWithRoot(pid: number, command: readonly string[]): Command {
+    const rootFlags = [`--root=/proc/${pid}/root`, `--wd=/proc/${pid}/root`];
+    return this.nsenter([...namespaceFlags(pid, ['mount', 'net', 'pid']), ...rootFlags, '--', ...command]);
   }
 
   /**

@@ -73,7 +73,7 @@ export async function withTemporaryDaemon(
   const socketFromHere = `/proc/${pid}/root${socket}`;
   const start = (wanted: readonly string[], stdio: StdioOptions): ChildProcess => {
     const filter = hasSingleId(pid) ? ['setpriv', '--seccomp-filter', '/usr/lib/coxswain/single-id.bpf'] : [];
-    const [program, ...args] = toolbox.enter(pid, ['mount', 'net', 'pid'], [...filter, ...wanted]);
+    const [program, ...args] = toolbox.enterWithRoot(pid, [...filter, ...wanted]);
     return spawn(program, args, { stdio, env: { PATH: searchPath, LC_ALL: 'C.UTF-8' } });
   };
   const run: RunBesideDaemon = (wanted, input) =>
