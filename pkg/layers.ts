@@ -25,7 +25,8 @@ export const layersOfComponents: readonly PackageRule['layer'][] = [3, 5];
 
 /**
  * The subpackages of the large components, from the top down. Each imports only from later ones, and not from the
- * component's own directory, which assembles them.
+ * component's own directory, which assembles them. The subpackages of one directory are listed together, so that two
+ * directories cannot import each other.
  */
 export const stacks: Readonly<Record<string, readonly string[]>> = {
   // From the HTTP handler down to storage.
@@ -43,8 +44,8 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
   // From the user's named clusters down to the configuration.
   'pkg/cluster': words(`
     named testcontainers operations lifecycle backends upgrade shutdown quick checkpoint snapshot builder bootstrap
-    migration/docker drivers/namespaces drivers/docker drivers/vagrant migration forwarding tunnel rootfs images host
-    state settings config contracts`),
+    drivers/legacy-docker drivers/namespaces drivers/docker drivers/vagrant migration forwarding tunnel rootfs images
+    host state settings config contracts`),
 };
 
 function words(text: string): readonly string[] {

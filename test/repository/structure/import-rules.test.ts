@@ -1,3 +1,4 @@
+import { stacks } from '../../../pkg/layers.ts';
 import { brokenRule } from './import-rules.ts';
 
 test.each([
@@ -7,9 +8,20 @@ test.each([
   ['pkg/controller/a.ts', 'pkg/etcd/client/a.ts', 'pkg/etcd/client is only for pkg/apiserver/storage'],
   ['pkg/kubelet/pod/a.ts', 'pkg/kubelet/work/a.ts', 'pkg/kubelet/pod is below pkg/kubelet/work'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/a.ts', 'pkg/kubelet/work is below pkg/kubelet'],
+  [
+    'pkg/cluster/migration/docker/a.ts',
+    'pkg/cluster/drivers/docker/a.ts',
+    'pkg/cluster/migration is below pkg/cluster/drivers/docker',
+  ],
   ['pkg/unlisted/a.ts', 'pkg/base/a.ts', 'the file belongs to no package'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/pod/a.ts', undefined],
   ['pkg/embedded/a.ts', 'pkg/scheduler/a.ts', undefined],
 ])('%s imports %s: %s', (file, target, rule) => {
   expect(brokenRule(file, target)).toBe(rule);
+});
+
+test.each(Object.entries(stacks))('no directory of %s is both above and below another', (_, subpackages) => {
+  const directories = subpackages.map((name) => name.split('/')[0]);
+  const order = directories.filter((directory, index) => directory !== directories[index - 1]);
+  expect(order).toEqual([...new Set(order)]);
 });
