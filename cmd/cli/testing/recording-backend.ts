@@ -153,17 +153,17 @@ export class RecordingBackends {
       require: (feature) => requireFeatures(spec.driver, feature),
       check: async () => (this.#fails('check') ? ['a setting is unusable'] : []),
       checkSnapshot: (file, version) => note('checkSnapshot', file, version),
-      prepareStart: (request) => ({
-        bootNodes: () => this.#boot(context, request, note),
-        recoverEtcd: () => note('recoverEtcd'),
-        finish: async () => ({
+      start: async (request) => {
+        await this.#boot(context, request, note);
+        if (request.recoversEtcd === true) await note('recoverEtcd');
+        return {
           nodes: nodes(),
           actual: {},
           dashboardUrl,
           versions: { ...versions.read(), kubernetesVersion: spec.kubernetesVersion },
           notReady: this.#fails('workloads') ? ['pod default/web (Error)'] : undefined,
-        }),
-      }),
+        };
+      },
       stop: async (force) => {
         await note('stop', { force });
         if (this.#nodes.has(stateDirectory)) this.#nodes.set(stateDirectory, []);

@@ -81,28 +81,6 @@ export interface StartedCluster extends Pick<ClusterStatus, 'nodes' | 'dashboard
   readonly notice?: string | undefined;
 }
 
-/**
- * A back end's part in each step of one start. `lifecycle/steps.ts` orders the steps. A back end that passes the whole
- * start on needs only `finish`.
- */
-export interface ClusterStart {
-  /** Repairs the cluster's files, and gives the nodes the disks of a snapshot if the plan has one. */
-  provideDisks?(): Promise<void>;
-  buildImages?(): Promise<void>;
-  bootNodes?(): Promise<void>;
-  /** Runs only if the request has `recoversEtcd`. */
-  recoverEtcd?(): Promise<void>;
-  startControlPlane?(): Promise<void>;
-  joinNodes?(): Promise<void>;
-  /** Resolves when every node is Ready. */
-  waitUntilReady?(): Promise<void>;
-  removeWorkers?(): Promise<void>;
-  /** Resolves when the cluster would survive a power cut. */
-  finish(): Promise<StartedCluster>;
-  /** Runs last, whatever the outcome. */
-  close?(): Promise<void>;
-}
-
 export interface SaveResult {
   readonly bytes: number;
   /** How long the cluster was paused. */
@@ -123,8 +101,8 @@ export interface ClusterBackend {
   check(): Promise<readonly string[]>;
   /** Throws if a snapshot would lose data with this Kubernetes version, before anything is created. */
   checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
-  /** Returns the steps that create, start or repair the cluster. It runs none of them. */
-  prepareStart(request: StartRequest): ClusterStart;
+  /** Creates, starts or repairs the cluster, and resolves when every node is Ready. */
+  start(request: StartRequest): Promise<StartedCluster>;
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop(force: boolean): Promise<ShutdownResult>;
   /** Removes the nodes and their data, without stopping their pods. */

@@ -1,4 +1,4 @@
-import type { Bootstrap, BringUpOptions } from '../bootstrap/bring-up.ts';
+import type { BootstrapFactory, BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { ShutdownMode } from '../shutdown/shut-down.ts';
@@ -6,7 +6,7 @@ import type { VersionMode } from '../upgrade/change-version.ts';
 
 /** How Kubernetes runs on the nodes: as kubeadm installs it, or as one process on each. A back end chooses it once. */
 export interface ClusterMode extends ShutdownMode, VersionMode {
-  createBootstrap(options: BringUpOptions): Bootstrap;
+  readonly createBootstrap: BootstrapFactory;
   /** Throws if the nodes cannot move to this release while they are running. */
   requireLiveUpgrade(): void;
   /** Whether the nodes run another release, which an upgrade can replace while they are running. */

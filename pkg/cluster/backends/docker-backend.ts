@@ -37,7 +37,6 @@ import { reportFullDisk } from '../state/disk-full.ts';
 import type {
   BackendContext,
   ClusterBackend,
-  ClusterStart,
   ClusterStatus,
   SaveResult,
   StartedCluster,
@@ -160,11 +159,7 @@ export class DockerBackend implements ClusterBackend {
   }
 
   /** The agent in the container runs the steps. */
-  prepareStart(request: StartRequest): ClusterStart {
-    return { finish: () => this.#start(request) };
-  }
-
-  async #start(request: StartRequest): Promise<StartedCluster> {
+  async start(request: StartRequest): Promise<StartedCluster> {
     const { from, source, force = false } = request;
     const { stateDirectory, spec, host } = this.#context;
     const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));

@@ -5,7 +5,7 @@ import type { ClusterMode } from './cluster-mode.ts';
 
 /** The control plane runs in static pods, and etcd stores the objects. */
 export const kubeadmMode: ClusterMode = {
-  createBootstrap: (options) => new KubeadmBootstrap(options),
+  createBootstrap: (options, booted) => new KubeadmBootstrap(options, booted),
   runningVersion: runningKubeadmVersion,
   startingVersion: ({ from }) => from,
   applyVersion: changeKubeadmVersion,

@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { bringUp } from '../bootstrap/bring-up.ts';
 import { buildInCluster } from '../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
 import { openDockerEndpoint, type DockerEndpoint } from '../builder/docker-endpoint.ts';
@@ -14,6 +15,7 @@ import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { stepRunner } from '../host/step-runner.ts';
 import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
 import type { ImageSource } from '../images/sources/image-source.ts';
 import type { ListedImage } from '../images/list-images.ts';
@@ -29,7 +31,6 @@ import { upgradeNodes } from '../upgrade/upgrade.ts';
 import type {
   BackendContext,
   ClusterBackend,
-  ClusterStart,
   ClusterStatus,
   SaveResult,
   StartedCluster,
@@ -38,14 +39,21 @@ import type {
 import { kubeadmMode } from './kubeadm-mode.ts';
 import { finishClusterSetup } from '../checkpoint/finish-setup.ts';
 import { runCheckpointAction } from './namespaces-checkpoints.ts';
+import { provideDisks } from './namespaces-disks.ts';
 import { namespacesImages } from './namespaces-images.ts';
-import { NamespacesStart } from './namespaces-start.ts';
+import { finishStart, removeSurplusWorkers } from './namespaces-start.ts';
 import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
 import { quickMode } from './quick-mode.ts';
 import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
 import { saveCluster, type CopyPurpose } from './snapshots.ts';
-import { bringUpOptions, moveToVersion, repairNodes } from './start-nodes.ts';
+import {
+  bringUpOptions,
+  finishInterruptedShutdown,
+  moveToVersion,
+  repairNodes,
+  versionsOfNodes,
+} from './start-nodes.ts';
 
 type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
 
@@ -118,18 +126,36 @@ export class NamespacesBackend implements ClusterBackend {
     return warnings;
   }
 
-  prepareStart(request: StartRequest): ClusterStart {
-    const openSource = async (): Promise<NamespacesOptions> => {
-      const { source } = request;
-      assert(source instanceof NamespacesBackend, 'a fork has the back end of its source');
-      await source.#requireRootfs();
-      await source.images.settle();
-      return source.#options;
-    };
-    const onStarted = (started: StartedCluster): void => {
-      this.#started = started;
-    };
-    return new NamespacesStart({ options: this.#options, context: this.#context, openSource, onStarted }, request);
+  async start(request: StartRequest): Promise<StartedCluster> {
+    const cluster = this.#options;
+    const context = this.#context;
+    const { driver, mode } = cluster;
+    const start = { cluster, context, request, wasRunning: request.plan === 'start' && driver.hasSandbox };
+    const etcdRecovery = request.recoversEtcd === true ? { printReport: context.host.print } : undefined;
+    const step = stepRunner(context.stateDirectory, context.host.signal);
+    try {
+      const disks = await step(() => provideDisks(cluster, context, request, () => this.#openSource(request)));
+      const hasImages = disks.hasImages || request.hasImages === true;
+      await step(() => finishInterruptedShutdown(cluster));
+      const { nodes, notReady } = await bringUp({ ...cluster, hasImages }, mode.createBootstrap, etcdRecovery);
+      await step(() => removeSurplusWorkers(start, nodes));
+      const versions = await step(() => versionsOfNodes(cluster, context, nodes));
+      await step(() => finishStart(start, nodes));
+
+      const { dashboardUrl, notice } = driver.network;
+      this.#started = { nodes: driver.nodes(), notReady, versions, actual: disks.settings, dashboardUrl, notice };
+      return this.#started;
+    } finally {
+      await driver.finishSharing();
+    }
+  }
+
+  /** Makes the source of a fork ready to be copied, and returns it. */
+  async #openSource({ source }: StartRequest): Promise<NamespacesOptions> {
+    assert(source instanceof NamespacesBackend, 'a fork has the back end of its source');
+    await source.#requireRootfs();
+    await source.images.settle();
+    return source.#options;
   }
 
   /** Commands that use the tools of the root filesystem would fail with obscure errors. */
@@ -170,12 +196,17 @@ export class NamespacesBackend implements ClusterBackend {
     if (this.#started === undefined) await repairFiles(options);
     const started =
       this.#started ?? (await repairNodes(options, this.#context).finally(() => this.driver.finishSharing()));
-    if (version !== undefined) await moveToVersion(options, this.#context, started, version);
-    // A cluster that already had the version may still run another release.
-    if (version === undefined || (await options.mode.needsLiveUpgrade(started.nodes)))
-      await upgradeNodes(options, started.nodes);
-    await separateBuildEngine({ ...this.#context.host, stateDirectory: this.#context.stateDirectory });
-    await syncFiles(this.#context.stateDirectory);
+    try {
+      if (version !== undefined) await moveToVersion(options, this.#context, started, version);
+      // A cluster that already had the version may still run another release.
+      if (version === undefined || (await options.mode.needsLiveUpgrade(started.nodes)))
+        await upgradeNodes(options, started.nodes);
+      await separateBuildEngine({ ...this.#context.host, stateDirectory: this.#context.stateDirectory });
+      await syncFiles(this.#context.stateDirectory);
+    } finally {
+      // A quick cluster is brought up again for each version.
+      await this.driver.finishSharing();
+    }
   }
 
   /** Stopped nodes would keep their old images, so a change needs all nodes. */

@@ -1,13 +1,12 @@
 /** What the back ends share that bootstrap Kubernetes from the host. */
 import { SystemClock } from '../../base/clock.ts';
-import type { Bootstrap } from '../bootstrap/bring-up.ts';
-import { recoverEtcd } from '../bootstrap/recover-etcd.ts';
-import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { bringUp } from '../bootstrap/bring-up.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
+import { stepRunner } from '../host/step-runner.ts';
 import { isHalfStopped, shutDown, shutDownFirst } from '../shutdown/shut-down.ts';
 import { changeVersion } from '../upgrade/change-version.ts';
-import type { BackendContext, ClusterBackend, ClusterStart, StartedCluster, Versions } from './backend.ts';
+import type { BackendContext, ClusterBackend, StartedCluster, StartRequest, Versions } from './backend.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { BackendOptions, ClusterMode } from './cluster-mode.ts';
 
@@ -25,64 +24,12 @@ export function bringUpOptions<Driver extends NodeDriver>(
   return options;
 }
 
-/** The steps that boot the nodes, and complete whatever Kubernetes lacks on them. */
-export class NodeStart implements ClusterStart {
-  protected readonly context: BackendContext;
-  protected options: BackendOptions;
-  #bootstrap: Bootstrap | undefined;
-  #notReady: readonly string[] | undefined;
-
-  constructor(options: BackendOptions, context: BackendContext) {
-    this.options = options;
-    this.context = context;
-  }
-
-  /** Created on first use, because providing the disks can change the options. */
-  protected get bootstrap(): Bootstrap {
-    this.#bootstrap ??= this.options.mode.createBootstrap(this.options);
-    return this.#bootstrap;
-  }
-
-  async buildImages(): Promise<void> {
-    if (isHalfStopped(this.options.stateDirectory)) await this.options.shutDown();
-    await this.bootstrap.buildImages();
-  }
-
-  bootNodes(): Promise<void> {
-    return this.bootstrap.bootNodes();
-  }
-
-  async recoverEtcd(): Promise<void> {
-    const { progress, print } = this.context.host;
-    const controlPlanes = this.bootstrap.nodes.filter(isControlPlane);
-    print(await progress.phase('etcd (etcdutl recover)', () => recoverEtcd(controlPlanes)));
-  }
-
-  startControlPlane(): Promise<void> {
-    return this.bootstrap.startControlPlane();
-  }
-
-  joinNodes(): Promise<void> {
-    return this.bootstrap.joinNodes();
-  }
-
-  async waitUntilReady(): Promise<void> {
-    this.#notReady = await workloadsNotReady(this.bootstrap.waitUntilReady());
-  }
-
-  async finish(): Promise<StartedCluster> {
-    const { nodes } = this.bootstrap;
-    this.bootstrap.close();
-    const versions = await versionsOfNodes(this.options, this.context, nodes);
-    return { nodes, notReady: this.#notReady, versions, actual: {} };
-  }
-
-  async close(): Promise<void> {
-    this.#bootstrap?.close();
-  }
+/** An interrupted shutdown leaves nodes whose pods have stopped. They must be off before they can start again. */
+export async function finishInterruptedShutdown(options: BackendOptions): Promise<void> {
+  if (isHalfStopped(options.stateDirectory)) await options.shutDown();
 }
 
-async function versionsOfNodes(
+export async function versionsOfNodes(
   options: BackendOptions,
   { versions }: BackendContext,
   nodes: readonly ClusterNode[],
@@ -97,10 +44,9 @@ export async function repairNodes(
   options: BackendOptions,
   context: BackendContext,
 ): Promise<Pick<StartedCluster, 'nodes' | 'versions'>> {
-  if (isHalfStopped(options.stateDirectory)) await options.shutDown();
-  const bootstrap = options.mode.createBootstrap(options);
-  await workloadsNotReady(bootstrap.run());
-  return { nodes: bootstrap.nodes, versions: await versionsOfNodes(options, context, bootstrap.nodes) };
+  await finishInterruptedShutdown(options);
+  const { nodes } = await bringUp(options, options.mode.createBootstrap);
+  return { nodes, versions: await versionsOfNodes(options, context, nodes) };
 }
 
 /** Changes the Kubernetes version of a cluster that has started, and records the change before and after. */
@@ -119,42 +65,38 @@ export async function moveToVersion(
   await versions.write({ kubernetesVersion: to });
 }
 
-/** Waits for a start, and returns the workloads that did not recover. */
-export function workloadsNotReady(start: Promise<unknown>): Promise<readonly string[] | undefined> {
-  return start.then(
-    () => undefined,
-    (err: unknown) => {
-      if (err instanceof WorkloadsNotReadyError) return err.missing;
-      throw err;
-    },
-  );
-}
-
-/** The start of a cluster whose driver cannot remove nodes. */
-class FixedNodeStart extends NodeStart {
-  override async finish(): Promise<StartedCluster> {
-    const started = await super.finish();
-    const { spec, host } = this.context;
-    const workers = started.nodes.filter((node) => !isControlPlane(node)).length;
-    if (workers > spec.workers) {
-      host.print(`Keeping all ${workers} workers: the ${spec.driver} driver cannot remove nodes`);
-    }
-    return { ...started, actual: { workers } };
+/** Starts a cluster whose driver cannot remove nodes. */
+async function startFixedNodes(
+  options: BackendOptions,
+  context: BackendContext,
+  request: StartRequest,
+): Promise<StartedCluster> {
+  const { stateDirectory, spec, host } = context;
+  const step = stepRunner(stateDirectory, host.signal);
+  const hasImages = options.hasImages ?? request.hasImages ?? false;
+  const etcdRecovery = request.recoversEtcd === true ? { printReport: host.print } : undefined;
+  await step(() => finishInterruptedShutdown(options));
+  const { nodes, notReady } = await bringUp({ ...options, hasImages }, options.mode.createBootstrap, etcdRecovery);
+  const versions = await step(() => versionsOfNodes(options, context, nodes));
+  const workers = nodes.filter((node) => !isControlPlane(node)).length;
+  if (workers > spec.workers) {
+    host.print(`Keeping all ${workers} workers: the ${spec.driver} driver cannot remove nodes`);
   }
+  return { nodes, notReady, versions, actual: { workers } };
 }
 
 /** Returns the operations for a driver that lists its nodes even while they are off, and cannot remove any. */
 export function fixedNodeOperations(
   options: BackendOptions,
   context: BackendContext,
-): Pick<ClusterBackend, 'status' | 'prepareStart' | 'stop'> {
+): Pick<ClusterBackend, 'status' | 'start' | 'stop'> {
   return {
     async status() {
       const nodes = await options.driver.nodes();
       const state = nodes.some(({ isUp }) => isUp) ? 'running' : nodes.length > 0 ? 'stopped' : 'none';
       return { state, nodes, unrecorded: state === 'none' ? undefined : { kubernetesVersion: unrecordedVersion } };
     },
-    prepareStart: ({ hasImages = false }) => new FixedNodeStart({ hasImages, ...options }, context),
+    start: (request) => startFixedNodes(options, context, request),
     stop: (force) => shutDown(options, context.host, force),
   };
 }

@@ -7,8 +7,9 @@ import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
 import { createCa } from '../../pki/certificates.ts';
 import type { NodeDriver } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
-import { createApiPoller, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
-import { KubeadmBootstrap } from './kubeadm-bootstrap.ts';
+import { createApiPoller } from './admin-client.ts';
+import { bringUp, type Bootstrap, type BringUpOptions } from './bring-up.ts';
+import { KubeadmBootstrap, type AdminConnector } from './kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { nodeSpecsOf } from '../contracts/topology.ts';
 import { FakeNode, type CommandHandler } from '../testing/fake-node.ts';
@@ -19,17 +20,17 @@ const watch = async function* (): AsyncGenerator<never> {
   yield* await Promise.resolve([]);
 };
 
-/** Returns dependencies whose API server lists these nodes as Ready. */
-function parts(...names: readonly string[]): BringUpDependencies {
+/** Connects to an API server that lists these nodes as Ready. */
+function readyApi(...names: readonly string[]): AdminConnector {
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const list = { items: names.map((name) => ({ metadata: { name }, status })) };
   const raw = <T>(_method: string, place: string): Promise<T> =>
     Promise.resolve((place === '/api/v1/pods' ? { items: [] } : list) as T);
-  return { images: () => Promise.resolve('layout'), api: () => ({ raw, watch, close: () => undefined }) };
+  return () => ({ raw, watch, close: () => undefined });
 }
 
-async function startOn(options: BringUpOptions, dependencies: BringUpDependencies) {
-  const nodes = await new KubeadmBootstrap(options, dependencies).run();
+async function startOn(options: BringUpOptions, connect: AdminConnector) {
+  const { nodes } = await bringUp(options, (_, booted) => new KubeadmBootstrap(options, booted, connect));
   const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
   return { nodes, kubeconfigFile, kubeconfig: readFileSync(kubeconfigFile, 'utf8') };
 }
@@ -65,7 +66,15 @@ function rig(response: CommandHandler = () => undefined): Rig {
     false,
   );
   const paths = { stateDirectory, deployDirectory: 'deploy', bundle: 'bundle' };
-  const options = { ...paths, spec: completeSpec({}), driver, progress, clock, shutDown: () => Promise.resolve() };
+  const options = {
+    ...paths,
+    spec: completeSpec({}),
+    driver,
+    progress,
+    clock,
+    hasImages: true,
+    shutDown: () => Promise.resolve(),
+  };
   return { options, nodes, clock, lines };
 }
 
@@ -87,7 +96,7 @@ test('the request timeout grows until a slow API server responds', async () => {
   expect(responses).toEqual([undefined, undefined, 'ok']);
 });
 
-const all = parts(...nodeSpecsOf(1, 2).map(({ name }) => name));
+const all = readyApi(...nodeSpecsOf(1, 2).map(({ name }) => name));
 
 afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true });
@@ -154,13 +163,13 @@ test.each([
   const { options } = rig();
   await startOn(options, all);
   const items = [tokenSecret({ token, description, usages: [], groups: [] }, 0)];
-  const api = all.api(options.stateDirectory, options.clock);
+  const api = all(options.stateDirectory, options.clock);
   const writes: unknown[] = [];
   const raw = <T>(method: string, place: string, body?: unknown): Promise<T> => {
     if (method !== 'GET') writes.push([method, path.basename(place), body]);
     return place.includes('/secrets?') ? Promise.resolve({ items } as T) : api.raw<T>(method, place);
   };
-  await startOn(options, { ...all, api: () => ({ ...api, raw }) });
+  await startOn(options, () => ({ ...api, raw }));
   const id = token.slice(0, 6);
   const revocation = [
     ['DELETE', `bootstrap-token-${id}`, undefined],
@@ -182,12 +191,12 @@ test("the fixed token is removed from every node's kubeadm configuration", async
 test('the load balancer address pool is created once, and not recreated after the user deletes it', async () => {
   const { options } = rig();
   const posts: string[] = [];
-  const api = all.api(options.stateDirectory, options.clock);
+  const api = all(options.stateDirectory, options.clock);
   const raw = <T>(method: string, place: string): Promise<T> => {
     if (method === 'POST') posts.push(place);
     return api.raw<T>(method, place);
   };
-  const counting: BringUpDependencies = { ...all, api: () => ({ ...api, raw }) };
+  const counting: AdminConnector = () => ({ ...api, raw });
   await startOn(options, counting);
   await startOn(options, counting);
   expect(posts).toEqual(['/api/v1/namespaces/kube-system/configmaps']);
@@ -199,7 +208,7 @@ test('nodes need not be Ready if the pod network add-on is skipped', async () =>
   const raw = <T>(): Promise<T> => Promise.resolve({ items } as T);
   await startOn(
     { ...options, spec: completeSpec({ disable: ['node-network', 'ingress'], podNetworkCidr: '10.244.0.0/16' }) },
-    { ...all, api: () => ({ raw, watch, close: () => undefined }) },
+    () => ({ raw, watch, close: () => undefined }),
   );
   expect(nodes[2]?.commands[0]?.split(' ')).toContain('--skip-phases=addon/node-network,addon/ingress');
   expect(nodes[2]?.files.get(kubeadmConfigFile)).toContain('podSubnet: 10.244.0.0/16');
@@ -239,9 +248,9 @@ test('the node of a single-node cluster is untainted only on creation', async ()
       items: place === '/api/v1/nodes' ? [{ metadata: { name: 'm-k8s' }, spec, status }] : [],
     } as T);
   };
-  const dependencies = { ...parts(), api: () => ({ raw, watch, close: () => undefined }) };
-  await startOn({ ...options, driver }, dependencies);
-  await startOn({ ...options, driver }, dependencies);
+  const connect = () => ({ raw, watch, close: () => undefined });
+  await startOn({ ...options, driver }, connect);
+  await startOn({ ...options, driver }, connect);
   expect(patched).toEqual(['/api/v1/nodes/m-k8s']);
 });
 
@@ -271,7 +280,7 @@ test('workers join while the control plane starts, and are cancelled if it fails
 test('nodes that do not become Ready within two minutes are named', async () => {
   const { options, clock } = rig();
   let failure: unknown;
-  const started = startOn(options, parts('m-k8s', 'w1-k8s')).catch((err: unknown) => {
+  const started = startOn(options, readyApi('m-k8s', 'w1-k8s')).catch((err: unknown) => {
     failure = err;
   });
   while (failure === undefined) {
@@ -308,14 +317,14 @@ test('after a boot, a stale Ready status and unrelated Nodes are ignored', async
     nodeOf('w1-k8s', clock.nowMs() - 5000),
     ...['m-k8s', 'w2-k8s', 'other'].map((name) => nodeOf(name, clock.nowMs())),
   ];
-  const api = (): ReturnType<BringUpDependencies['api']> => ({
+  const api = (): ReturnType<AdminConnector> => ({
     watch,
     raw: async <T>() => ({ items }) as T,
     close: () => undefined,
   });
   let outcome: unknown;
   const settle = (result: unknown): void => void (outcome = result);
-  startOn({ ...options, driver: { ...options.driver, nodes: () => [] } }, { ...all, api }).then(settle, settle);
+  startOn({ ...options, driver: { ...options.driver, nodes: () => [] } }, api).then(settle, settle);
   while (outcome === undefined) {
     await new Promise(setImmediate);
     await clock.advanceAsync(1_000);
@@ -353,4 +362,36 @@ test('a node whose files cannot be read is not initialized again', async () => {
   for (const node of nodes) node.readFile = () => Promise.reject(new Error('cat failed'));
   await expect(startOn(options, all)).rejects.toThrow('cannot read /etc/kubernetes/admin.conf on m-k8s: cat failed');
   expect(nodes.flatMap(({ commands }) => commands).join()).not.toContain('kubeadm');
+});
+
+describe.each(['failure', 'interruption'])('no step follows the %s', (fault) => {
+  test.each([
+    ['boot', ['boot']],
+    ['init', ['boot', 'init']],
+    ['join', ['boot', 'init', 'join']],
+  ])('of %s', async (faultyStep, expectedCalls) => {
+    const { options, nodes } = rig();
+    const controller = new AbortController();
+    const error = new Error(fault);
+    const calls: string[] = [];
+    const run = async (step: string): Promise<void> => {
+      calls.push(step);
+      if (step !== faultyStep) return;
+      if (fault === 'failure') throw error;
+      controller.abort(error);
+    };
+    const driver = { ...options.driver, up: () => run('boot').then(() => nodes) };
+    const close = jest.fn();
+    const createBootstrap = jest.fn(
+      (): Bootstrap => ({
+        startControlPlane: () => run('init'),
+        joinNodes: () => run('join'),
+        waitUntilReady: () => run('wait'),
+        close,
+      }),
+    );
+    await expect(bringUp({ ...options, driver, signal: controller.signal }, createBootstrap)).rejects.toBe(error);
+    expect(calls).toEqual(expectedCalls);
+    expect(close).toHaveBeenCalledTimes(createBootstrap.mock.calls.length);
+  });
 });

@@ -1,23 +1,15 @@
-import { pollDelayMs } from '../../base/backoff.ts';
-import { sleep, type Clock } from '../../base/clock.ts';
-import { silentLogger } from '../../base/log.ts';
-import { SystemRandom } from '../../base/random.ts';
-import type { ApiClient } from '../../client/api-client.ts';
-import { connectClient } from '../../client/connect-client.ts';
-import { loadKubeconfig } from '../../client/kubeconfig.ts';
+import type { Clock } from '../../base/clock.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { adminEntries, withServer, withTlsServerName } from '../host/admin-kubeconfig.ts';
 import type { DriverOptions } from '../host/driver-options.ts';
-import { provideConnectionFile, saveConnection } from '../host/connection.ts';
+import { stepRunner } from '../host/step-runner.ts';
 import { buildImages } from '../rootfs/build-images.ts';
+import { layoutOf } from '../state/layout.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
-import { apiComponents } from './component-failures.ts';
-import { whileComponentsRun } from './watch-components.ts';
-import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
-import { stateFiles, layoutOf } from '../state/layout.ts';
+import { recoverEtcd } from './recover-etcd.ts';
+import { workloadsNotReady } from './wait-for-pods.ts';
 
 export interface BringUpOptions extends DriverOptions {
   readonly driver: NodeDriver;
@@ -30,156 +22,94 @@ export interface BringUpOptions extends DriverOptions {
   readonly shutDown: () => Promise<void>;
 }
 
+export interface BootedNodes {
+  readonly nodes: readonly ClusterNode[];
+  /** The first control-plane node. */
+  readonly control: ClusterNode;
+  readonly workers: readonly ClusterNode[];
+  /** A time at which all nodes were off, if they were. */
+  readonly haltedMs: number | undefined;
+  /** Returns when each node that this start has booted came up. */
+  readonly bootTimes: () => Promise<BootTimes>;
+}
+
+/** Starts Kubernetes on nodes that have booted. `KubeadmBootstrap` and `QuickBootstrap` implement it. */
+export interface Bootstrap {
+  startControlPlane(): Promise<void>;
+  joinNodes(): Promise<void>;
+  /** Resolves when every node has reported Ready since its boot, and the pods that were ready are ready again. */
+  waitUntilReady(): Promise<void>;
+  close?(): void;
+}
+
+export type BootstrapFactory = (options: BringUpOptions, booted: BootedNodes) => Bootstrap;
+
+/** The user's request to recover etcd's data before the control plane starts. */
+interface EtcdRecovery {
+  readonly printReport: (report: string) => void;
+}
+
+interface ReadyNodes {
+  readonly nodes: readonly ClusterNode[];
+  /** The workloads that were ready before, and did not recover. */
+  readonly notReady: readonly string[] | undefined;
+}
+
 /** Without the pod network add-on, nodes stay NotReady until the user installs a CNI plugin. */
 export function installsPodNetwork({ spec }: Pick<BringUpOptions, 'spec'>): boolean {
   return !spec.disable.includes('node-network');
 }
 
-export type AdminClient = Pick<ApiClient, 'raw' | 'watch' | 'close'>;
-
-/** The image builder and the API client, which tests replace. */
-export interface BringUpDependencies {
-  /** Returns an OCI layout with the images of all control-plane components. */
-  readonly images: (options: BringUpOptions) => Promise<string>;
-  /** Connects as the user of the kubeconfig in this file. */
-  readonly api: (file: string, clock: Clock) => AdminClient;
-}
-
-/** An in-process client: each run of kubectl would take 100 ms of CPU time away from the starting nodes. */
-function connectKubeconfig(file: string, clock: Clock): ApiClient {
-  return connectClient(loadKubeconfig(file), { clock, random: new SystemRandom(), logger: silentLogger });
-}
-
-const defaultDependencies: BringUpDependencies = {
-  images: (options) => buildImages({ ...options, caFiles: options.spec.caFiles }),
-  api: connectKubeconfig,
-};
-
 /** Returns the OCI layout with this build's images, and builds it unless the caller has them. */
-export async function ensureImages(options: BringUpOptions, parts = defaultDependencies): Promise<string> {
-  return options.hasImages === true ? layoutOf(options.stateDirectory) : parts.images(options);
+export async function ensureImages(options: BringUpOptions): Promise<string> {
+  if (options.hasImages === true) return layoutOf(options.stateDirectory);
+  return buildImages({ ...options, caFiles: options.spec.caFiles });
 }
 
-const requestTimeoutMs = { first: 2_000, most: 60_000 };
-
-/**
- * Returns a function that reads from an API server that may not be up yet. The timeout doubles each time it expires, to
- * accommodate slow hosts.
- */
-export function createApiPoller(
-  client: Pick<ApiClient, 'raw'>,
-  { clock, signal }: Pick<BringUpOptions, 'clock' | 'signal'>,
-): ApiPoller {
-  let [deadlineMs, pauseMs] = [requestTimeoutMs.first, 0];
-  return async <T>(path: string) => {
-    if (pauseMs > 0) await sleep(clock, pauseMs);
-    signal?.throwIfAborted();
-    const startMs = clock.monotonicMs();
-    const response = await client.raw<T>('GET', path, undefined, { deadlineMs }).catch(() => undefined);
-    const tookMs = clock.monotonicMs() - startMs;
-    if (response === undefined && tookMs >= deadlineMs) deadlineMs = Math.min(2 * deadlineMs, requestTimeoutMs.most);
-    pauseMs = pollDelayMs(tookMs);
-    return response;
-  };
-}
-
-/** Connects to a running cluster as its administrator. */
-export function connectAdmin({ stateDirectory, clock }: Pick<BringUpOptions, 'stateDirectory' | 'clock'>): ApiClient {
-  return connectKubeconfig(provideConnectionFile(stateDirectory), clock);
-}
-
-/** Waits for the nodes of a running cluster, as its administrator. */
-export async function waitForClusterNodes(
-  options: BringUpOptions,
-  nodes: readonly ClusterNode[],
-  wait: Pick<NodeWait, 'detail'> & Partial<NodeWait>,
-): Promise<void> {
-  const client = connectAdmin(options);
-  const { clock } = options;
-  await whileComponentsRun({ ...options, nodes, components: apiComponents }, (signal) => {
-    const poll = createApiPoller(client, { clock, signal });
-    return waitForNodes(nodes, { poll, client, clock, signal, boots: new Map(), ...wait });
-  }).finally(() => client.close());
-}
-
-/**
- * The steps that turn a driver's nodes into a running cluster, in their order. Each is idempotent, so a second run
- * completes whatever is missing.
- */
-export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions> {
-  nodes: readonly ClusterNode[] = [];
-  protected readonly options: Options;
-  protected readonly dependencies: BringUpDependencies;
-  /** A time at which all nodes were off, if they were. */
-  protected haltedMs: number | undefined;
-  /** Returns when each node that this run has booted came up. */
-  protected bootTimes = (): Promise<BootTimes> => Promise.resolve(new Map());
-  #images = '';
-
-  constructor(options: Options, dependencies = defaultDependencies) {
-    this.options = options;
-    this.dependencies = dependencies;
-  }
-
-  protected get control(): ClusterNode {
-    const control = this.nodes.find(isControlPlane);
-    if (control !== undefined) return control;
+async function bootNodes(options: BringUpOptions, images: string): Promise<BootedNodes> {
+  const { driver, progress, clock, shutDown, signal } = options;
+  const startedMs = clock.nowMs();
+  const before = await driver.nodes();
+  const readBootTimes = trackBoots(before, clock);
+  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, shutDown, signal));
+  const control = nodes.find(isControlPlane);
+  if (control === undefined) {
     const fix = 'run "coxswain delete", then "coxswain create"';
     throw new ClusterError('boot-failed', 'there is no control-plane node', fix);
   }
-
-  protected get workers(): readonly ClusterNode[] {
-    return this.nodes.filter((node) => !isControlPlane(node));
-  }
-
-  async buildImages(): Promise<void> {
-    this.#images = await ensureImages(this.options, this.dependencies);
-  }
-
-  async bootNodes(): Promise<void> {
-    const { driver, progress, clock, shutDown, signal } = this.options;
-    const startedMs = clock.nowMs();
-    const before = await driver.nodes();
-    const bootTimesOf = trackBoots(before, clock);
-    this.nodes = await progress.phase('nodes started', (detail) => driver.up(this.#images, detail, shutDown, signal));
-    // A virtual machine has its own clock.
-    const wasHalted = !before.some(({ isUp }) => isUp) && this.control.sharesDisk === true;
-    this.haltedMs = wasHalted ? startedMs : undefined;
-    this.bootTimes = () => bootTimesOf(this.nodes);
-  }
-
-  abstract startControlPlane(): Promise<void>;
-  abstract joinNodes(): Promise<void>;
-  /** Resolves when every node has reported Ready since its boot, and the pods that were ready before are ready again. */
-  abstract waitUntilReady(): Promise<void>;
-
-  close(): void {}
-
-  /** Runs all steps. One that can take long watches the signal too. */
-  async run(): Promise<readonly ClusterNode[]> {
-    try {
-      for (const step of ['buildImages', 'bootNodes', 'startControlPlane', 'joinNodes', 'waitUntilReady'] as const) {
-        this.options.signal?.throwIfAborted();
-        await this[step]();
-      }
-      return this.nodes;
-    } finally {
-      this.close();
-    }
-  }
+  // A virtual machine has its own clock.
+  const wasHalted = !before.some(({ isUp }) => isUp) && control.sharesDisk === true;
+  return {
+    nodes,
+    control,
+    workers: nodes.filter((node) => !isControlPlane(node)),
+    haltedMs: wasHalted ? startedMs : undefined,
+    bootTimes: () => readBootTimes(nodes),
+  };
 }
 
-/** Writes the administrator's kubeconfig for clients on the host, and returns the path of Coxswain's own copy. */
-export async function writeKubeconfig(
-  control: Pick<ClusterNode, 'readFile'>,
-  { stateDirectory, driver, progress }: Pick<BringUpOptions, 'stateDirectory' | 'driver' | 'progress'>,
-  serverName?: string,
-): Promise<string> {
-  const onNode = await control.readFile('/etc/kubernetes/admin.conf');
-  const adminConf = adminEntries(onNode) ?? onNode;
-  const inside = serverName === undefined ? adminConf : withTlsServerName(adminConf, serverName);
-  const server = driver.apiServer;
-  const text = server === undefined ? inside : withServer(inside, server);
-  await saveConnection(stateDirectory, text, (warning) => progress.note(warning));
-  return stateFiles.connection.pathIn(stateDirectory);
+/** Turns a driver's nodes into a running cluster. Each step is idempotent, so a second run completes the first. */
+export async function bringUp(
+  options: BringUpOptions,
+  createBootstrap: BootstrapFactory,
+  etcdRecovery?: EtcdRecovery,
+): Promise<ReadyNodes> {
+  const { stateDirectory, signal, progress } = options;
+  const step = stepRunner(stateDirectory, signal);
+  const images = await step(() => ensureImages(options));
+  const booted = await step(() => bootNodes(options, images));
+  if (etcdRecovery !== undefined) {
+    const controlPlanes = booted.nodes.filter(isControlPlane);
+    const report = await step(() => progress.phase('etcd (etcdutl recover)', () => recoverEtcd(controlPlanes)));
+    etcdRecovery.printReport(report);
+  }
+  const bootstrap = createBootstrap(options, booted);
+  try {
+    await step(() => bootstrap.startControlPlane());
+    await step(() => bootstrap.joinNodes());
+    const notReady = await step(() => workloadsNotReady(bootstrap.waitUntilReady()));
+    return { nodes: booted.nodes, notReady };
+  } finally {
+    bootstrap.close?.();
+  }
 }

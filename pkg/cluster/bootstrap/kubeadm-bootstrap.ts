@@ -1,4 +1,5 @@
 import { must } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
 import { ignoreCodes } from '../../client/client-error.ts';
 import type { Pod, PodList } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -7,7 +8,8 @@ import { apiPort, balancerPool, hostnameOfNode, isControlPlane } from '../contra
 import { finishAll } from '../host/in-parallel.ts';
 import { poll } from '../host/poll.ts';
 import type { BootTimes } from './boot-times.ts';
-import { type AdminClient, Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
+import { type AdminClient, connectKubeconfig, createApiPoller, writeKubeconfig } from './admin-client.ts';
+import { type BootedNodes, type Bootstrap, type BringUpOptions, installsPodNetwork } from './bring-up.ts';
 import { apiComponents, systemComponents } from './component-failures.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
@@ -23,8 +25,13 @@ import { ComponentFailedError, requireRunningComponents, whileComponentsRun } fr
 /** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
 const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
 
+export type AdminConnector = (kubeconfigFile: string, clock: Clock) => AdminClient;
+
 /** Runs `kubeadm init` on the first control-plane node, and `kubeadm join` on the others. */
-export class KubeadmBootstrap extends Bootstrap {
+export class KubeadmBootstrap implements Bootstrap {
+  readonly #options: BringUpOptions;
+  readonly #booted: BootedNodes;
+  readonly #connect: AdminConnector;
   #connected: AdminClient | undefined;
   #token: JoinToken | undefined;
   #joining: Promise<void> | undefined;
@@ -33,20 +40,27 @@ export class KubeadmBootstrap extends Bootstrap {
   #initialPods: readonly Pod[] | undefined;
   #releasing: Promise<void> | undefined;
 
+  constructor(options: BringUpOptions, booted: BootedNodes, connect: AdminConnector = connectKubeconfig) {
+    this.#options = options;
+    this.#booted = booted;
+    this.#connect = connect;
+  }
+
   get #client(): AdminClient {
     return must(this.#connected, 'the control plane starts first');
   }
 
   get #endpoint(): string {
-    return `${this.options.driver.sharedAddress ?? this.control.ip}:${apiPort}`;
+    return `${this.#options.driver.sharedAddress ?? this.#booted.control.ip}:${apiPort}`;
   }
 
   get #otherControlPlanes(): readonly ClusterNode[] {
-    return this.nodes.filter(isControlPlane).slice(1);
+    return this.#booted.nodes.filter(isControlPlane).slice(1);
   }
 
   async startControlPlane(): Promise<void> {
-    const { options, nodes, control } = this;
+    const options = this.#options;
+    const { nodes, control, haltedMs } = this.#booted;
     const token = new JoinToken(control);
     this.#token = token;
     await options.progress.phase('control plane (kubeadm init)', async (detail) => {
@@ -68,62 +82,64 @@ export class KubeadmBootstrap extends Bootstrap {
           renewControlPlanes(this.#otherControlPlanes),
           renewKubelets(nodes, control, options.clock.nowMs()),
         ]);
-      this.#connected = this.dependencies.api(await this.#writeKubeconfig(), options.clock);
+      this.#connected = this.#connect(await this.#writeKubeconfig(), options.clock);
       await this.#watching([control], apiComponents, (signal) => this.#waitForApi(signal));
     });
     await token.revokeEarlier(this.#client, options.clock);
     if (!this.#isExisting) return;
     await Promise.all(nodes.map(removeFixedTokenFromConfig));
     this.#initialPods = await this.#podLister()();
-    if (this.haltedMs !== undefined)
-      this.#releasing = releaseLeases(this.#client, this.haltedMs).catch(() => undefined);
+    if (haltedMs !== undefined) this.#releasing = releaseLeases(this.#client, haltedMs).catch(() => undefined);
   }
 
   async joinNodes(): Promise<void> {
-    const { options, control } = this;
+    const options = this.#options;
+    const { nodes, control, workers } = this.#booted;
     const token = must(this.#token, 'the control plane starts first');
-    await requireNoStaleNodes(control, [...this.#otherControlPlanes, ...this.workers]);
+    await requireNoStaleNodes(control, [...this.#otherControlPlanes, ...workers]);
     const credentials = { endpoint: this.#endpoint, token };
     if (this.#otherControlPlanes.length > 0)
       await options.progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
-        this.#runKubeadm(this.nodes.filter(isControlPlane), (signal) =>
+        this.#runKubeadm(nodes.filter(isControlPlane), (signal) =>
           joinControlPlanes(this.#otherControlPlanes, control, credentials, { ...options, signal }, detail),
         ),
       );
-    if (this.workers.length > 0)
+    if (workers.length > 0)
       await options.progress.phase('workers (kubeadm join)', () =>
-        this.#runKubeadm(this.nodes, () => this.#joinWorkers(token)),
+        this.#runKubeadm(nodes, () => this.#joinWorkers(token)),
       );
     // Only once, because the user may have restored the taint or deleted the address pool.
     if (await hasFile(control, setupMarker)) return;
-    if (this.workers.length === 0) await untaintControlPlanes(this.#client);
+    if (workers.length === 0) await untaintControlPlanes(this.#client);
     await this.#createAddressPool();
   }
 
   async waitUntilReady(): Promise<void> {
-    const { progress, clock } = this.options;
-    const boots: BootTimes = this.#isExisting ? await this.bootTimes() : new Map();
-    const needsReady = installsPodNetwork(this.options);
+    const { progress, clock } = this.#options;
+    const { nodes, bootTimes } = this.#booted;
+    const boots: BootTimes = this.#isExisting ? await bootTimes() : new Map();
+    const needsReady = installsPodNetwork(this.#options);
     // A node needs the scheduler and the controllers only for its first pods.
     const components = this.#isExisting && !this.#hasNewWorkers ? apiComponents : systemComponents;
     await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', async (detail) => {
-      await this.#watching(this.nodes, components, (signal) => {
+      await this.#watching(nodes, components, (signal) => {
         const api = { client: this.#client, poll: createApiPoller(this.#client, { clock, signal }) };
-        return waitForNodes(this.nodes, { ...api, clock, signal, detail, boots, needsReady });
+        return waitForNodes(nodes, { ...api, clock, signal, detail, boots, needsReady });
       });
-      if (!this.#isExisting) await requireRunningComponents({ ...this.options, nodes: this.nodes, components });
+      if (!this.#isExisting) await requireRunningComponents({ ...this.#options, nodes, components });
     });
     if (boots.size > 0 || this.#initialPods?.some((pod) => isFailingSystemPod(pod)) === true)
       await progress.phase('pods ready', (detail) => this.#waitForPods(boots, detail));
     await this.#releasing;
   }
 
-  override close(): void {
+  close(): void {
     this.#connected?.close();
   }
 
   async #writeKubeconfig(): Promise<string> {
-    const { control, options } = this;
+    const options = this.#options;
+    const { control } = this.#booted;
     const isForwarded = options.driver.apiServer !== undefined;
     if (!isForwarded) return writeKubeconfig(control, options);
     await requireForwardedPort(control);
@@ -135,7 +151,7 @@ export class KubeadmBootstrap extends Bootstrap {
     components: readonly string[],
     wait: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    return whileComponentsRun({ ...this.options, nodes, components }, wait);
+    return whileComponentsRun({ ...this.#options, nodes, components }, wait);
   }
 
   /** If a component cannot start, kubeadm would go on waiting for it, so it is terminated. */
@@ -149,9 +165,9 @@ export class KubeadmBootstrap extends Bootstrap {
 
   /** A cluster whose API server responds has started, even if another component fails. */
   async #waitForPods(boots: BootTimes, detail: (text: string) => void): Promise<void> {
-    const wait = { clock: this.options.clock, detail, boots, initialPods: this.#initialPods };
+    const wait = { clock: this.#options.clock, detail, boots, initialPods: this.#initialPods };
     try {
-      await this.#watching(this.nodes, systemComponents, (signal) =>
+      await this.#watching(this.#booted.nodes, systemComponents, (signal) =>
         waitForPods({ ...wait, listPods: this.#podLister(signal) }),
       );
     } catch (err) {
@@ -163,9 +179,9 @@ export class KubeadmBootstrap extends Bootstrap {
   /** Starts the joins once. `kubeadm join` waits for the API server, so half of it can overlap with `kubeadm init`. */
   #joinWorkers(token: JoinToken): Promise<void> {
     const joinWorker = async (worker: ClusterNode): Promise<void> => {
-      if (await join(worker, this.#endpoint, token, this.options)) this.#hasNewWorkers = true;
+      if (await join(worker, this.#endpoint, token, this.#options)) this.#hasNewWorkers = true;
     };
-    this.#joining ??= finishAll(this.workers.map(joinWorker));
+    this.#joining ??= finishAll(this.#booted.workers.map(joinWorker));
     return this.#joining;
   }
 
@@ -173,34 +189,34 @@ export class KubeadmBootstrap extends Bootstrap {
   async #cancelJoins(): Promise<void> {
     if (this.#joining === undefined) return;
     // Aborting the exec would end only the client on the host, such as docker exec or ssh.
-    await Promise.all(this.workers.map((worker) => worker.exec(['pkill', '-f', 'kubeadm join '])));
+    await Promise.all(this.#booted.workers.map((worker) => worker.exec(['pkill', '-f', 'kubeadm join '])));
     await this.#joining.catch(() => undefined);
   }
 
-  #podLister(signal = this.options.signal): () => Promise<readonly Pod[] | undefined> {
-    const ask = createApiPoller(this.#client, { ...this.options, signal });
+  #podLister(signal = this.#options.signal): () => Promise<readonly Pod[] | undefined> {
+    const ask = createApiPoller(this.#client, { ...this.#options, signal });
     return async () => (await ask<PodList>('/api/v1/pods'))?.items;
   }
 
   async #waitForApi(signal: AbortSignal): Promise<void> {
-    const { kubeletLog, readyTimeoutMs } = this.control;
-    const ask = createApiPoller(this.#client, { ...this.options, signal });
+    const { kubeletLog, readyTimeoutMs } = this.#booted.control;
+    const ask = createApiPoller(this.#client, { ...this.#options, signal });
     const isReady = async (): Promise<boolean> => (await ask('/readyz')) !== undefined;
-    if (await poll(isReady, readyTimeoutMs, 200, this.options.clock)) return;
-    const message = `timed out waiting for the API server on ${hostnameOfNode(this.control)}`;
+    if (await poll(isReady, readyTimeoutMs, 200, this.#options.clock)) return;
+    const message = `timed out waiting for the API server on ${hostnameOfNode(this.#booted.control)}`;
     throw new ClusterError('timeout', message, `${kubeletLog}; ${resumeHint}`);
   }
 
   /** Creates the address pool for Services of type LoadBalancer. An existing pool is kept. */
   async #createAddressPool(): Promise<void> {
-    const addresses = balancerPool(this.control);
+    const addresses = balancerPool(this.#booted.control);
     const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
     const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
     // kind has no load balancer, and projects install their own.
-    if (this.options.spec.kindName === undefined)
+    if (this.#options.spec.kindName === undefined)
       await this.#client
         .raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool)
         .catch(ignoreCodes('alreadyExists'));
-    await this.control.writeFile(setupMarker, `${addresses}\n`);
+    await this.#booted.control.writeFile(setupMarker, `${addresses}\n`);
   }
 }

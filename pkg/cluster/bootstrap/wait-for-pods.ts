@@ -133,3 +133,14 @@ export async function waitForPods({ listPods, clock, detail, boots, initialPods 
     await sleep(clock, pollMs);
   }
 }
+
+/** Waits for a start, and returns the workloads that did not recover. */
+export function workloadsNotReady(start: Promise<unknown>): Promise<readonly string[] | undefined> {
+  return start.then(
+    () => undefined,
+    (err: unknown) => {
+      if (err instanceof WorkloadsNotReadyError) return err.missing;
+      throw err;
+    },
+  );
+}

@@ -9,7 +9,8 @@ import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { daemonSets, deployments, nodes } from '../../client/resources.ts';
-import { type BringUpOptions, connectAdmin } from '../bootstrap/bring-up.ts';
+import { connectAdmin } from '../bootstrap/admin-client.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 
 /** An add-on that is not ready this long after the last node has joined is not merely starting. */
 const setupMs = 60_000;

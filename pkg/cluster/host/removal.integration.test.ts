@@ -105,15 +105,13 @@ async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<
 function hostWith(afterStart = (): void => undefined) {
   const backendOf = async (context: BackendContext): Promise<ClusterBackend> => {
     const backend = await openBackend(context);
-    backend.prepareStart = ({ plan }) => ({
-      finish: async () => {
-        if (plan === 'reset')
-          await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
-        await bringUp(context);
-        afterStart();
-        return startedCluster(context);
-      },
-    });
+    backend.start = async ({ plan }) => {
+      if (plan === 'reset')
+        await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
+      await bringUp(context);
+      afterStart();
+      return startedCluster(context);
+    };
     return backend;
   };
   const env = { HOME: path.join(root, 'home'), XDG_STATE_HOME: path.join(root, 'state') };

@@ -37,13 +37,11 @@ function rig(driver: DriverName = 'namespaces') {
     return {
       ...fake,
       check: () => (driver === 'docker' ? checkContainerSettings(spec) : new NamespacesBackend(context).check()),
-      prepareStart: (request) => ({
-        ...fake.prepareStart(request),
-        provideDisks: async () => {
-          await copyFlagFiles(request.recorded, stateDirectory);
-          boots.push(withoutGonePaths(spec, stateDirectory).spec);
-        },
-      }),
+      start: async (request) => {
+        await copyFlagFiles(request.recorded, stateDirectory);
+        boots.push(withoutGonePaths(spec, stateDirectory).spec);
+        return fake.start(request);
+      },
     };
   };
   const cluster = new LocalCluster(at('state'), quietHost(backendOf, { print: (line) => void lines.push(line) }), {

@@ -26,7 +26,7 @@ import type { ClusterHost } from '../backends/backend.ts';
 import type { AgentEngine, AgentMethods, StartedState } from '../backends/docker-backend.ts';
 import { sandboxFiles, sandboxOf } from '../state/layout.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
-import { workloadsNotReady } from '../backends/start-nodes.ts';
+import { workloadsNotReady } from '../bootstrap/wait-for-pods.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
 const lookupMs = 5_000;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
 import { openBackend } from '../backends/drivers.ts';
-import { NamespacesStart } from '../backends/namespaces-start.ts';
+import { NamespacesBackend } from '../backends/namespaces-backend.ts';
 import { removeLeftovers } from '../host/removal.ts';
 import { NamedClusters } from '../named/named-clusters.ts';
 import { plannedNodes } from '../settings/resolve.ts';
@@ -55,7 +55,7 @@ describe.each([
 
   test.each(['lab/machines.json', 'lab/quick.json'])('%s: a start names it, and boots nothing', async (name) => {
     damage(name);
-    const start = jest.spyOn(NamespacesStart.prototype, 'provideDisks').mockRejectedValue(new Error('booted'));
+    const start = jest.spyOn(NamespacesBackend.prototype, 'start').mockRejectedValue(new Error('booted'));
     await expect(
       clustersWith()
         .start('dev')

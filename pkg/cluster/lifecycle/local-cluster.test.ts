@@ -33,12 +33,10 @@ test('a creation that failed before kubeadm wrote its manifests resumes with oth
 test('a reset keeps the later version of a snapshot that only the back end can see', async () => {
   const requested: unknown[] = [];
   const host = hostWith((context) => ({
-    prepareStart: ({ changes }) => ({
-      finish: async () => {
-        requested.push(changes.kubernetesVersion);
-        return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
-      },
-    }),
+    start: async ({ changes }) => {
+      requested.push(changes.kubernetesVersion);
+      return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
+    },
   }));
   const spec = { driver: 'docker', kubernetesVersion: '1.36' } as const;
   await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });

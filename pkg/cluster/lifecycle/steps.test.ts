@@ -1,26 +1,46 @@
 /** Fails or interrupts each step of each plan. Only the back end and the content of snapshots are fakes. */
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { must } from '../../base/assert.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import type { stepRunner, StepRunner } from '../host/step-runner.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 import { LocalCluster } from './local-cluster.ts';
 import type { Plan } from './plan.ts';
-import { steps } from './steps.ts';
+
+const stepNames = [
+  'checkSettings',
+  'recordSettings',
+  'backend.start',
+  'publishPorts',
+  'completeRecord',
+  'changeVersion',
+] as const;
 
 type PlanName = Plan['name'];
-type StepName = keyof typeof steps;
-
-const stepNames = Object.keys(steps) as readonly StepName[];
+type StepName = (typeof stepNames)[number];
 
 let root = '';
 /** Called after each step has done its work. */
 let afterStep = (_step: StepName): void => undefined;
 const running = new Map<string, 'running' | 'stopped'>();
 
-for (const name of stepNames) {
-  const step: typeof steps.checkSettings = steps[name];
-  steps[name] = (run: Parameters<typeof step>[0]) => step(run).then(() => afterStep(name));
+function observedRunner(runStep: StepRunner): StepRunner {
+  const remainingNames = [...stepNames];
+  return (step) =>
+    runStep(async () => {
+      const result = await step();
+      afterStep(must(remainingNames.shift(), 'this test names every step'));
+      return result;
+    });
 }
+
+jest.mock('../host/step-runner.ts', () => {
+  const actual = jest.requireActual<{ stepRunner: typeof stepRunner }>('../host/step-runner.ts');
+  return {
+    stepRunner: (directory: string, signal?: AbortSignal) => observedRunner(actual.stepRunner(directory, signal)),
+  };
+});
 jest.mock('../snapshot/open-cluster.ts', () => ({
   readManifest: () => Promise.resolve({ machines: [{ name: 'm-k8s' }] }),
   openedManifest: () => Promise.resolve(undefined),

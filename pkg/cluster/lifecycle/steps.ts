@@ -1,14 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import { configMaps } from '../../client/resources.ts';
-import type { ClusterBackend, ClusterHost, ClusterStart, StartedCluster } from '../backends/backend.ts';
-import { connectAdmin } from '../bootstrap/bring-up.ts';
+import type { ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
+import { connectAdmin } from '../bootstrap/admin-client.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
-import { protectStateDirectory } from '../host/private-state.ts';
+import { stepRunner } from '../host/step-runner.ts';
 import { differingSettings, hasSetting, withChanges } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
 import { resumeHint } from '../bootstrap/run-kubeadm.ts';
@@ -19,7 +18,7 @@ import { checkHostPorts, publishMappings, writePortMappings } from './host-ports
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
 
 /** What a run of a plan needs. */
-interface PlanInput {
+interface PlanRun {
   readonly stateDirectory: string;
   readonly plan: Plan;
   readonly request: ClusterRequest;
@@ -27,15 +26,6 @@ interface PlanInput {
   readonly backend: ClusterBackend;
   readonly host: ClusterHost;
 }
-
-interface PlanRun extends PlanInput {
-  /** The back end's part in the steps. */
-  readonly start: ClusterStart;
-  /** What the back end reported, for the later steps. */
-  started?: StartedCluster;
-}
-
-const startedOf = ({ started }: PlanRun): StartedCluster => must(started, 'the cluster has started');
 
 function warn(host: ClusterHost, warnings: readonly string[]): void {
   for (const warning of warnings) host.print(`Warning: ${warning}`);
@@ -73,14 +63,6 @@ async function recordSettings({ stateDirectory, plan }: PlanRun): Promise<void> 
   await writePortMappings(stateDirectory, plan.spec.ports);
 }
 
-async function recoverEtcd({ request, start }: PlanRun): Promise<void> {
-  if (request.recoversEtcd === true) await start.recoverEtcd?.();
-}
-
-async function finishStart(run: PlanRun): Promise<void> {
-  run.started = await run.start.finish();
-}
-
 /** Writes the ConfigMap in which Tilt, Skaffold and ko look for a cluster's local registry (KEP-1755). */
 async function announceRegistry(stateDirectory: string, port: number): Promise<void> {
   const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
@@ -99,9 +81,8 @@ async function publishPorts(run: PlanRun): Promise<void> {
 }
 
 /** Records the settings and the version that the cluster really has, and says where they differ from the request. */
-async function completeRecord(run: PlanRun): Promise<void> {
+async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster): Promise<void> {
   const { stateDirectory, plan, request, host } = run;
-  const { actual, versions } = startedOf(run);
   const { kubernetesVersion, upgradingTo } = versions;
   const spec = withChanges(plan.record.spec, { ...actual, kubernetesVersion });
   const { apiPort } = spec;
@@ -112,58 +93,38 @@ async function completeRecord(run: PlanRun): Promise<void> {
   await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, isComplete: true });
 }
 
-async function changeVersion(run: PlanRun): Promise<void> {
+async function changeVersion(run: PlanRun, { versions }: StartedCluster): Promise<void> {
   const { plan, request, backend } = run;
-  const { kubernetesVersion = plan.spec.kubernetesVersion, upgradingTo } = startedOf(run).versions;
+  const { kubernetesVersion = plan.spec.kubernetesVersion, upgradingTo } = versions;
   if (plan.version === undefined) return;
   // A reset keeps the later version of a snapshot. The plan has not seen one that is in a container.
   if (request.changes.kubernetesVersion === undefined && isAtLeast(kubernetesVersion, plan.version)) return;
   if (plan.version !== kubernetesVersion || upgradingTo !== undefined) await backend.upgrade(plan.version);
 }
 
-/** The steps of every plan, in their order. Each is idempotent, so a second run completes whatever is missing. */
-export const steps = {
-  checkSettings,
-  recordSettings,
-  provideDisks: async ({ start }) => start.provideDisks?.(),
-  buildImages: async ({ start }) => start.buildImages?.(),
-  bootNodes: async ({ start }) => start.bootNodes?.(),
-  recoverEtcd,
-  startControlPlane: async ({ start }) => start.startControlPlane?.(),
-  joinNodes: async ({ start }) => start.joinNodes?.(),
-  waitUntilReady: async ({ start }) => start.waitUntilReady?.(),
-  removeWorkers: async ({ start }) => start.removeWorkers?.(),
-  finishStart,
-  publishPorts,
-  completeRecord,
-  changeVersion,
-} satisfies Record<string, (run: PlanRun) => Promise<void>>;
-
+/** The steps of every plan. Each is idempotent, so a second run completes whatever is missing. */
 async function runSteps(run: PlanRun): Promise<StartedCluster> {
-  try {
-    for (const step of Object.values(steps)) {
-      run.host.signal?.throwIfAborted();
-      await step(run);
-      // Several steps create directories.
-      if (hasRecord(run.stateDirectory)) protectStateDirectory(run.stateDirectory);
-    }
-    return startedOf(run);
-  } finally {
-    await run.start.close?.();
-  }
+  const { stateDirectory, plan, request, backend, host } = run;
+  const step = stepRunner(stateDirectory, host.signal);
+  await step(() => checkSettings(run));
+  await step(() => recordSettings(run));
+  const started = await step(() => backend.start({ ...request, plan: plan.name, recorded: plan.record.spec }));
+  await step(() => publishPorts(run));
+  await step(() => completeRecord(run, started));
+  await step(() => changeVersion(run, started));
+  return started;
 }
 
 /**
  * Runs the steps in order. A step that can take long watches the signal too, and has ended before the cleanup begins.
  * There is one cleanup rule: after a failure or an interruption, `remove` deletes the cluster if the plan says so.
  */
-export async function runPlan(input: PlanInput, remove: () => Promise<void>): Promise<StartedCluster> {
-  const { stateDirectory, plan, request, backend } = input;
-  const { signal, print } = input.host;
-  const start = backend.prepareStart({ ...request, plan: plan.name, recorded: plan.record.spec });
+export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promise<StartedCluster> {
+  const { stateDirectory, plan } = run;
+  const { signal, print } = run.host;
   try {
     // The disk is no longer full after the cleanup.
-    return await reportFullDisk(stateDirectory, runSteps({ ...input, start }));
+    return await reportFullDisk(stateDirectory, runSteps(run));
   } catch (err) {
     // Ctrl+C also reaches child processes, whose failure is then not the cause.
     const cause: unknown = signal?.aborted === true ? signal.reason : err;

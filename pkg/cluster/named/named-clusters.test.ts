@@ -39,7 +39,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     const require = (feature: string): void => {
       if (spec.driver === 'vagrant') throw new Error(`${feature} is missing`);
     };
-    return { ...fake, prepareStart: (request) => ({ ...fake.prepareStart(request), finish }), require };
+    return { ...fake, start: (request) => fake.start(request).then(finish), require };
   };
   return { clusters: new NamedClusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }

@@ -38,7 +38,7 @@ function backend(context: BackendContext): ClusterBackend {
     writeFileSync(kubeconfigOf(context.stateDirectory), withContext('', entries, true));
     return { ...startedCluster(context), notReady };
   };
-  return { ...fake, check, prepareStart: (request) => ({ ...fake.prepareStart(request), finish }) };
+  return { ...fake, check, start: (request) => fake.start(request).then(finish) };
 }
 
 const create = (name: string, kubeconfig?: string): Promise<RemovableCluster> =>

@@ -2,7 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { listen } from '../../base/http/listen.ts';
+import { stub } from '../../base/testing/stub.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import type { BootedNodes } from '../bootstrap/bring-up.ts';
 import { logFile } from '../config/quick-node.ts';
 import { Progress } from '../contracts/progress.ts';
 import { QuickBootstrap, type QuickOptions } from './quick-cluster.ts';
@@ -13,10 +15,6 @@ const kubeconfig = JSON.stringify({
   contexts: [{ name: 'a', context: { cluster: 'a' } }],
   clusters: [{ name: 'a', cluster: { server: 'https://127.0.0.1:6443' } }],
 });
-
-class BootedBootstrap extends QuickBootstrap {
-  protected override bootTimes = () => Promise.resolve(new Map([['m-k8s', 0]]));
-}
 
 test('a process that closes the control connection long before it exits is reported with its failure', async () => {
   const server = createServer((socket) =>
@@ -35,8 +33,11 @@ test('a process that closes the control connection long before it exits is repor
   };
   await listen(server, { path: path.join(directory, 'control') });
   const progress = new Progress(() => undefined, Date.now, false);
-  const bootstrap = new BootedBootstrap({ driver: { nodes: () => [node] }, progress } as unknown as QuickOptions);
-  bootstrap.nodes = [node] as unknown as QuickBootstrap['nodes'];
+  const booted = stub<BootedNodes>({ workers: [], bootTimes: () => Promise.resolve(new Map([['m-k8s', 0]])) });
+  const bootstrap = new QuickBootstrap(
+    { driver: { nodes: () => [node] }, progress } as unknown as QuickOptions,
+    booted,
+  );
   const started = bootstrap.startControlPlane().finally(() => server.close());
   await expect(started).rejects.toThrow("the cluster's process exited: failed: ENOSPC");
 });

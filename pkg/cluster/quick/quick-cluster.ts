@@ -3,7 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../base/assert.ts';
 import { untilAborted } from '../../base/signals.ts';
 import { canConnect } from '../../base/http/can-connect.ts';
-import { Bootstrap, waitForClusterNodes, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { waitForClusterNodes, writeKubeconfig } from '../bootstrap/admin-client.ts';
+import type { BootedNodes, Bootstrap, BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
@@ -48,12 +49,19 @@ async function waitForControl(startedMs: number, node: NamespaceNode, signal?: A
 }
 
 /** Starts a cluster that has one process on each node. */
-export class QuickBootstrap extends Bootstrap<QuickOptions> {
+export class QuickBootstrap implements Bootstrap {
+  readonly #options: QuickOptions;
+  readonly #booted: BootedNodes;
   #notReady: readonly string[] = [];
+
+  constructor(options: QuickOptions, booted: BootedNodes) {
+    this.#options = options;
+    this.#booted = booted;
+  }
 
   /** The process waits for the pods, including those on workers, so this step also admits the workers. */
   async startControlPlane(): Promise<void> {
-    const { driver, progress, signal } = this.options;
+    const { driver, progress, signal } = this.#options;
     const control = must(driver.nodes()[0], 'a quick cluster has a node');
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
     const attempt = async (detail: (text: string) => void): Promise<void> => {
@@ -65,7 +73,7 @@ export class QuickBootstrap extends Bootstrap<QuickOptions> {
       const report = await callControlApi(control, async (client) => {
         const admit = async (worker: ClusterNode): Promise<void> =>
           worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
-        await Promise.all(this.workers.map(admit));
+        await Promise.all(this.#booted.workers.map(admit));
         detail('waiting for nodes and pods');
         return untilAborted(client.call('GET', '/ready'), signal);
       }).catch(async (cause: unknown) => {
@@ -78,24 +86,24 @@ export class QuickBootstrap extends Bootstrap<QuickOptions> {
       attempt(detail).catch(async (err: unknown) => {
         // A process that ran before may exit for a cause that is gone, such as a full disk. Its supervisor restarts it.
         const hasExited = err instanceof ClusterError && err.code === 'boot-failed';
-        if (!hasExited || (await this.bootTimes()).has(control.name)) throw err;
+        if (!hasExited || (await this.#booted.bootTimes()).has(control.name)) throw err;
         await attempt(detail);
       }),
     );
-    await writeKubeconfig(control, this.options);
+    await writeKubeconfig(control, this.#options);
   }
 
   async joinNodes(): Promise<void> {
-    if (this.workers.length === 0) return;
-    const boots = await this.bootTimes();
-    await this.options.progress.phase('nodes ready', (detail) =>
-      waitForClusterNodes(this.options, this.nodes, { detail, boots }),
+    if (this.#booted.workers.length === 0) return;
+    const boots = await this.#booted.bootTimes();
+    await this.#options.progress.phase('nodes ready', (detail) =>
+      waitForClusterNodes(this.#options, this.#booted.nodes, { detail, boots }),
     );
   }
 
   async waitUntilReady(): Promise<void> {
     // The list dates from the start of the process, so it says nothing about a cluster that was already running.
-    if (this.#notReady.length > 0 && (await this.bootTimes()).has(this.control.name))
+    if (this.#notReady.length > 0 && (await this.#booted.bootTimes()).has(this.#booted.control.name))
       throw new WorkloadsNotReadyError(this.#notReady);
   }
 }

@@ -29,10 +29,10 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
     publishedPorts: () => [],
     require: () => undefined,
     check: async () => [],
-    prepareStart: () => ({
-      bootNodes: async () => void states.set(stateDirectory, 'running'),
-      finish: async () => startedCluster(context),
-    }),
+    start: async () => {
+      states.set(stateDirectory, 'running');
+      return startedCluster(context);
+    },
     stop: async (force) => {
       states.set(stateDirectory, 'stopped');
       return { isInterrupted: false, isForced: force };

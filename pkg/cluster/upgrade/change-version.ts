@@ -11,11 +11,12 @@ import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
-import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { connectAdmin, waitForClusterNodes } from '../bootstrap/admin-client.ts';
+import { bringUp, installsPodNetwork, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
-import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
 
 export interface VersionChange {
@@ -115,7 +116,11 @@ async function restartQuickNodes(
   await driver.setQuickVersion(to);
   for (const node of isAtLeast(to, from) ? nodes : nodes.toReversed())
     await progress.phase(`${hostnameOfNode(node)} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
-  await new QuickBootstrap({ ...options, hasImages: true }).run();
+  const { notReady } = await bringUp(
+    { ...options, hasImages: true },
+    (_, booted) => new QuickBootstrap(options, booted),
+  );
+  if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
 }
 
 export async function changeQuickVersion(

@@ -2,7 +2,8 @@ import type { KubeadmPatch } from '../config/component-settings.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
-import { waitForClusterNodes, type BringUpOptions, installsPodNetwork } from '../bootstrap/bring-up.ts';
+import { waitForClusterNodes } from '../bootstrap/admin-client.ts';
+import { type BringUpOptions, installsPodNetwork } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
 

@@ -1,5 +1,6 @@
 import type { Pod, PodList } from '../../generated/types/core-v1.ts';
-import { connectAdmin, createApiPoller, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { connectAdmin, createApiPoller } from '../bootstrap/admin-client.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { ApiPoller } from '../bootstrap/wait-for-nodes.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';

@@ -7,7 +7,7 @@ import { SystemClock } from '../../../../pkg/base/clock.ts';
 import { freePort } from '../../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../../../pkg/client/api-client.ts';
 import { configMaps } from '../../../../pkg/client/resources.ts';
-import { connectAdmin, writeKubeconfig } from '../../../../pkg/cluster/bootstrap/bring-up.ts';
+import { connectAdmin, writeKubeconfig } from '../../../../pkg/cluster/bootstrap/admin-client.ts';
 import { untaintControlPlanes } from '../../../../pkg/cluster/bootstrap/control-planes.ts';
 import type { ClusterNode } from '../../../../pkg/cluster/contracts/node.ts';
 import { Progress } from '../../../../pkg/cluster/contracts/progress.ts';
