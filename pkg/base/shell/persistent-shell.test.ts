@@ -1,6 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import childProcess, { type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import fs, { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { PersistentShell } from './persistent-shell.ts';
 
 const shell = new PersistentShell();
@@ -36,4 +39,23 @@ test('runs the executable on PATH rather than a shell builtin of the same name',
     process.env['PATH'] = before;
     rmSync(directory, { recursive: true });
   }
+});
+
+test('removes only its own directory when that has a space in its path', async () => {
+  const neighbor = path.join(temporaryDirectory('shell-'), 'my');
+  const directory = `${neighbor} temporary-files`;
+  mkdirSync(neighbor);
+  mkdirSync(directory);
+  jest.spyOn(fs, 'mkdtempSync').mockReturnValueOnce(directory);
+  const spawn = jest.spyOn(childProcess, 'spawn');
+  const running = new PersistentShell().run('true', []);
+  const child = spawn.mock.results[0]?.value as ChildProcess;
+  jest.restoreAllMocks();
+  await running;
+
+  child.ref();
+  child.stdin?.end();
+  await once(child, 'exit');
+  expect(existsSync(neighbor)).toBe(true);
+  expect(existsSync(directory)).toBe(false);
 });

@@ -95,7 +95,8 @@ export class PersistentShell {
     child.unref();
     (child.stdin as Socket).unref();
     // The shell outlives this process, so it cleans up even after a crash.
-    child.stdin.write(`trap 'rm -rf ${directory}' EXIT\n`);
+    const removal = ['rm', '-rf', '--', directory].map(shellQuote).join(' ');
+    child.stdin.write(`trap ${shellQuote(removal)} EXIT\n`);
     return shell;
   }
 
