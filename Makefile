@@ -10,7 +10,7 @@ export PATH := $(PATH):/usr/local/sbin:/usr/sbin:/sbin
 export HOME := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
 
 SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) \
-  ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs)
+  ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs deploy/scripts/*.sh)
 COXSWAIN := node dist/coxswain/start.cjs
 RUN_TESTS := node --import tsx test/support/runner/main.ts
 # After a build, tests start its commands instead of bundling the sources again.

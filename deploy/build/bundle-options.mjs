@@ -1,7 +1,13 @@
 import { bundleChecks } from './bundle-checks.mjs';
 import { etcd3Protos } from './etcd3-protos.mjs';
 import { createRequire } from 'node:module';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+
+function readShellScripts() {
+  const directory = new URL('../scripts/', import.meta.url);
+  const names = readdirSync(directory).filter((name) => /^[\w-]+\.sh$/.test(name));
+  return Object.fromEntries(names.sort().map((name) => [name, readFileSync(new URL(name, directory), 'utf8')]));
+}
 
 /** The esbuild options of every bundle that runs in Node.js. */
 export const nodeBundle = {
@@ -17,8 +23,12 @@ export const nodeBundle = {
   // Optional dependencies of bundled packages.
   external: ['supports-color', 'cpu-features', 'bufferutil', 'utf-8-validate', '*.node'],
   plugins: [etcd3Protos, bundleChecks],
-  // The source of the worker thread in pkg/etcd/token/bcrypt-worker.ts.
-  define: { bcryptSource: JSON.stringify(readFileSync(createRequire(import.meta.url).resolve('bcryptjs'), 'utf8')) },
+  define: {
+    // The source of the worker thread in pkg/etcd/token/bcrypt-worker.ts.
+    bcryptSource: JSON.stringify(readFileSync(createRequire(import.meta.url).resolve('bcryptjs'), 'utf8')),
+    // For pkg/cluster/host/shell-script.ts. It is a string, so only the bundles with that module contain it.
+    bundledShellScripts: JSON.stringify(JSON.stringify(readShellScripts())),
+  },
 };
 
 /** Source maps omit the source text, which would triple the size of the package. */

@@ -23,7 +23,7 @@ export async function installCoxswain(host: SimulatedHost): Promise<(args: reado
   }));
   host.files.write(bundle);
   host.files.write('/usr/bin/coxswain', '', 0o755);
-  for (const name of ['demo', 'images', 'node']) {
+  for (const name of ['demo', 'images', 'node', 'scripts']) {
     host.files.copyFromRepository(`deploy/${name}`, `${installation}/deploy/${name}`);
   }
   process.argv = [process.execPath, bundle];

@@ -95,7 +95,7 @@ export class SimulatedPrograms {
     const file = root + command.at(-1);
     if (/^(cat|test) /.test(line)) return files.exists(file) ? { stdout: files.read(file) } : { code: 1 };
     if (command[0] === 'tee') files.write(file, files.read(file) + String(await input));
-    if (line.startsWith('sh -c umask')) files.write(root + command[3], await input);
+    if (command[3] === 'write-file.sh') files.write(root + command[4], await input);
     if (line.startsWith('kubectl get pv')) return { stdout: '{"items": []}' };
     const restartsQuickNode = line === 'systemctl restart single-node';
     const unit = restartsQuickNode ? files.read(`${root}/run/systemd/generator/single-node.service`) : '';

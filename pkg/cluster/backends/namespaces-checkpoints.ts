@@ -13,6 +13,7 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { finishAll } from '../host/in-parallel.ts';
 import { poll } from '../host/poll.ts';
+import { scriptCommand } from '../host/shell-script.ts';
 import { pathExists } from '../state/stored-file.ts';
 
 const agentLog = '/var/log/checkpoint-agent.log';
@@ -25,11 +26,8 @@ function connectToAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
 }
 
 async function startAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
-  // The lock keeps a second agent from starting beside that of a command that was killed.
-  const agent = `flock /run/checkpoint-agent.lock coxswain cluster checkpoint-agent "$@"; touch ${agentExitFile}`;
-  const script = `cd /; rm -f ${agentExitFile}; setsid --fork sh -c '${agent}' sh "$@" < /dev/null > ${agentLog} 2>&1`;
   const args = node.criSocket === undefined ? [hostnameOfNode(node)] : [hostnameOfNode(node), node.criSocket];
-  await node.exec(['sh', '-c', script, 'sh', ...args]);
+  await node.exec(scriptCommand('start-checkpoint-agent.sh', [agentLog, agentExitFile, ...args]));
   const outcome = await poll(
     async () => (await connectToAgent(node)) ?? pathExists(node.pathFromHere(agentExitFile)),
     agentStartMs,

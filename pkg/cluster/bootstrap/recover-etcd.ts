@@ -3,7 +3,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { readEtcdPlan } from '../../kubeadm/control-plane/etcd-plan.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import { finishAll } from '../host/in-parallel.ts';
 import { poll } from '../host/poll.ts';
@@ -81,13 +81,17 @@ async function recoverAcrossNodes(host: ClusterNode, members: readonly NodeDirec
       await copyMemberFiles(workingCopy(member), member, 'member.building');
       report = report.replaceAll(workingCopy(member).directory, `${hostnameOfNode(member.node)}:${member.directory}`);
     }
-    // At its next start, etcd moves member.ready into place, and keeps its former files.
-    const activate = 'cd "$1" && mv member.building member.ready && sync .';
-    await finishAll(members.map(({ node, directory }) => run(node, 'sh', '-c', activate, 'sh', directory)));
+    await finishAll(members.map(activateMember));
     return report;
   } finally {
     await removeCopies();
   }
+}
+
+/** At its next start, etcd moves member.ready into place, and keeps its former files. */
+async function activateMember({ node, directory }: NodeDirectory): Promise<void> {
+  await run(node, 'mv', `${directory}/member.building`, `${directory}/member.ready`);
+  await run(node, 'sync', directory);
 }
 
 /** Copies the subdirectory `member` of one data directory into another, under `name`. */
@@ -95,11 +99,17 @@ async function copyMemberFiles(from: NodeDirectory, to: NodeDirectory, name: str
   const archive = `${workDirectory}/member.tgz`;
   await run(from.node, 'mkdir', '-p', '-m', '700', workDirectory);
   await run(from.node, 'tar', '-czf', archive, '-C', `${from.directory}/member`, '.');
-  const unpack = 'rm -rf "$1" && mkdir -p "$1" && tar -xzf - -C "$1" && sync -f "$1"';
+  const runOnTarget = async (command: readonly string[], options?: CommandOptions): Promise<void> => {
+    const { code, stderr } = await to.node.exec(command, options);
+    if (code === 0) return;
+    throw new ClusterError('command-failed', `cannot copy etcd's data to ${hostnameOfNode(to.node)}: ${stderr}`, fix);
+  };
+  const target = `${to.directory}/${name}`;
+  await runOnTarget(['rm', '-rf', target]);
+  await runOnTarget(['mkdir', '-p', target]);
   const input = Readable.from(readInParts(from.node, archive), { objectMode: false });
-  const { code, stderr } = await to.node.exec(['sh', '-c', unpack, 'sh', `${to.directory}/${name}`], { input });
-  if (code === 0) return;
-  throw new ClusterError('command-failed', `cannot copy etcd's data to ${hostnameOfNode(to.node)}: ${stderr}`, fix);
+  await runOnTarget(['tar', '-xzf', '-', '-C', target], { input });
+  await runOnTarget(['sync', '-f', target]);
 }
 
 /** The output of a command on a node is text, and is held in memory. */

@@ -5,6 +5,7 @@ import type { Progress } from '../contracts/progress.ts';
 import { listDirectory } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
 import { toolboxFor } from '../host/toolbox.ts';
+import { scriptCommand } from '../host/shell-script.ts';
 import { fetchGroup, type RootfsBuild } from '../rootfs/build-rootfs.ts';
 import { pinnedGroup } from '../rootfs/package-list.ts';
 import { shareBuildPrograms } from '../rootfs/shared-cache.ts';
@@ -27,13 +28,8 @@ export function buildKitVersion(deployDirectory: string): string {
 
 /** A host that got its nodes from the node package may have no tar or xz, but the nodes have tools for this. */
 async function unpackWithNodeTools(files: readonly string[], target: string): Promise<void> {
-  const exclusions = excludedFiles.map((pattern) => `--exclude='./usr/${pattern}'`).join(' ');
-  const script = `
-    umask 022
-    for file; do
-      dpkg-deb --fsys-tarfile "$file" | tar -x -C "$0" --no-same-owner --no-same-permissions ${exclusions}
-    done`;
-  await toolboxFor(target).mustRun(['bash', '-e', '-o', 'pipefail', '-c', script, target, ...files]);
+  const exclusions = excludedFiles.map((pattern) => `--exclude=./usr/${pattern}`);
+  await toolboxFor(target).mustRun(scriptCommand('unpack-debs.sh', [...exclusions, target, ...files]));
 }
 
 /**

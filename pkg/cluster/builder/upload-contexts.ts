@@ -9,17 +9,12 @@ import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { execCommand } from '../drivers/docker/container-exec.ts';
 import { archiveOf } from '../drivers/docker/container-files.ts';
 import { checkResult } from '../host/run-command.ts';
+import { scriptCommand } from '../host/shell-script.ts';
 import { cacheFiles, ownedDirectories } from '../state/layout.ts';
 import { cacheParts, contextCopyName } from './build-cache.ts';
 import type { BuildRequest, DirectoryContext, NamedContext } from './build-request.ts';
 import { planCopy, type CopiedFile } from './context-copy.ts';
 import { listContext, unreadableContextError } from './context-files.ts';
-
-/** Moves the copy $2 of the cache $1 to $3, and prints its index. A copy from an earlier boot may be damaged. */
-const takeCopyScript = `mkdir -p "\${3%/*}"
-grep -qsF "$(cat /proc/sys/kernel/random/boot_id)" "$1/usage.json" && mv "$1/$2" "$3" 2> /dev/null
-cat "$3/index.json" 2> /dev/null && rm "$3/index.json" || rm -rf "$3"
-mkdir -p "$3/files"`;
 
 /** Windows has no executable bits, so Docker sets them on all files. */
 function markExecutable({ stat }: WriteEntry): void {
@@ -51,7 +46,7 @@ class ContextUploader {
     const directory = `${store}/files`;
     const files = await listContext(context, { signal: this.#signal });
     this.stores.push(store);
-    const indexText = await this.run(['sh', '-c', takeCopyScript, 'sh', cache, contextCopyName(context), store]);
+    const indexText = await this.run(scriptCommand('take-context-copy.sh', [cache, contextCopyName(context), store]));
     const { outdated, missing, index, bytes } = planCopy(
       files,
       attempt(() => JSON.parse(indexText) as CopiedFile[]),

@@ -68,13 +68,19 @@ export async function mustRun(
   return checkResult([program, ...args], await runCommand(program, args, options), options.fix);
 }
 
+/** Shows the result of `scriptCommand` with the script's name, and without its text. */
+function describeCommand(command: readonly string[]): string {
+  const flag = command.findIndex((word, index) => word === '-c' && command[index + 2]?.endsWith('.sh') === true);
+  return (flag === -1 ? command : command.toSpliced(flag, 2)).join(' ');
+}
+
 /** Returns the output of a command that has succeeded, and throws with the last lines of one that has failed. */
 export function checkResult(command: readonly string[], result: CommandResult, fix?: string): string {
   if (result.code !== 0) {
     const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-6).join('\n');
     throw new ClusterError(
       'command-failed',
-      `${command.join(' ')} exited with code ${result.code}: ${output}`,
+      `${describeCommand(command)} exited with code ${result.code}: ${output}`,
       fix ?? 'see the error above',
     );
   }

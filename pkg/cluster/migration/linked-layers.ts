@@ -3,32 +3,13 @@ import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { toolboxFor } from '../host/toolbox.ts';
+import { scriptCommand } from '../host/shell-script.ts';
 import { discardNodeTemplate } from '../images/node-images/node-template.ts';
 import { mergeLayersCommand } from '../images/shared-layers/layer-commands.ts';
 import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../images/shared-layers/layer-store.ts';
 import { isComponentLayer } from '../images/store/built-in-images.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { sandboxFiles } from '../state/layout.ts';
-
-/**
- * Usage: SNAPSHOT...
- *
- * Prints a line for each: the number of trees that have links to its files, and a hash that is equal for the trees of
- * one layer. Release 2.3.0 copied etc and var/spool, so the inodes there differ.
- */
-const describeScript = `
-set -euo pipefail
-for snapshot; do
-  cd "$snapshot/fs"
-  find . -type f -printf '%i %n\\n' | awk '
-    { names[$1]++; links[$1] = $2 }
-    END {
-      for (inode in names) if (links[inode] / names[inode] > trees) trees = links[inode] / names[inode]
-      printf "%g ", trees
-    }'
-  find . '(' -type d -o -path './etc/*' -o -path './var/spool/*' ')' -printf '%p\\0' -o -printf '%p %i\\0' |
-    sort --zero-terminated | sha256sum
-done`;
 
 interface LinkedLayer {
   /** It exceeds the number of snapshots if a cache has links too. */
@@ -43,7 +24,7 @@ async function findLinkedLayers(sandbox: string): Promise<readonly LinkedLayer[]
   };
   const snapshots = nodeContainerdRoots(realpathSync(sandbox)).flatMap(snapshotDirectories).filter(isCandidate);
   if (snapshots.length === 0) return [];
-  const output = await toolboxFor(sandbox).mustRun(['bash', '-c', describeScript, 'describe-layers', ...snapshots]);
+  const output = await toolboxFor(sandbox).mustRun(scriptCommand('describe-layers.sh', snapshots));
   const lines = output.split('\n');
   const layers = new Map<string, LinkedLayer>();
   for (const [index, snapshot] of snapshots.entries()) {

@@ -1,6 +1,7 @@
 /** Supports a sandbox that release 2.1.0 or older has started, and that is still running. */
 import { existsSync } from 'node:fs';
 import { sandboxPid, scriptsOfInit } from '../host/sandbox-process.ts';
+import { scriptCommand } from '../host/shell-script.ts';
 
 /** A sandbox that release 1.36.0 started uses the host's tools instead of a root filesystem. */
 export function usesHostTools(root: string): boolean {
@@ -15,6 +16,5 @@ export function usesHostTools(root: string): boolean {
 export function relinkScriptsCommand(pids: readonly number[], scripts: string): readonly string[] | undefined {
   const former = scriptsOfInit(`/proc/${pids.join('/root/proc/')}`);
   if (former === undefined || former === scripts) return undefined;
-  const script = '[ -e "$1/supervise.sh" ] || { umount --lazy "${1%/*/*}"; mkdir -p "${1%/*}" && ln -sfT "$2" "$1"; }';
-  return ['sh', '-c', script, 'sh', former, scripts];
+  return scriptCommand('relink-scripts.sh', [former, scripts]);
 }

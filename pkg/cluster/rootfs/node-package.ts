@@ -18,6 +18,7 @@ import { finishAll, inParallel } from '../host/in-parallel.ts';
 import { hasRootfs, installRootfs, selectRootfs, withOwnLibraries } from '../host/rootfs.ts';
 import { mustRun, runCommand } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
+import { scriptCommand } from '../host/shell-script.ts';
 import { isComponentImage } from '../images/store/built-in-images.ts';
 import { ImageStore } from '../images/node-images/image-store.ts';
 import { imageName, imagesHash, layoutImages, loadedAnnotation, type LayoutImage } from '../images/oci/layout-index.ts';
@@ -88,11 +89,7 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
   const zstd = withOwnLibraries(path.join(directory, 'tools'), 'usr/bin/zstd');
   const extract = async (file: string, into: string): Promise<void> => {
     await mkdir(into, { recursive: true });
-    // Without root, BusyBox sets a mode only when it creates an entry. The flag makes it do the same for root.
-    const tar = '"$0" tar --no-same-permissions -xof - -C "$into"';
-    // zstd also reads gzip.
-    const script = `set -o pipefail; umask 0; file=$1 into=$2; shift 2; "$@" -dc < "$file" | ${tar}`;
-    await mustRun(busybox, ['sh', '-c', script, busybox, file, into, ...zstd], { fix });
+    await mustRun(busybox, scriptCommand('unpack-node-archive.sh', [busybox, file, into, ...zstd]), { fix });
   };
   const source = new OciLayout(path.join(directory, 'layout'));
   const flushes: Promise<unknown>[] = [];

@@ -3,6 +3,7 @@ import { fstatSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError } from '../../../../pkg/base/option-error.ts';
 import { builtInCommand } from '../../../../pkg/cluster/host/built-in-kubectl.ts';
+import { scriptCommand } from '../../../../pkg/cluster/host/shell-script.ts';
 import type { CommandLine } from '../../command-line.ts';
 import { startProgram } from './engine-command.ts';
 import type { NodeContainer } from './node-containers.ts';
@@ -59,10 +60,6 @@ export interface CopyEnd {
   readonly file: string;
 }
 
-/** Docker's rules for existing and missing destinations, and for DIRECTORY/., are those of cp. */
-const unpackScript = `d=$(mktemp -d "\${TMPDIR:-/var/tmp}/copy.XXXXXX") || exit; trap 'rm -rf "$d"' EXIT
-tar -xpf - --no-same-owner -C "$d" && cp -RPp -- "$d/$1" "$2"`;
-
 /** Copies files as a tar stream. As for Docker, "-" on the host is that stream itself. */
 export async function copyFiles(bundle: string, from: CopyEnd, to: CopyEnd, followsLinks: boolean): Promise<number> {
   const at = ({ container }: CopyEnd, command: readonly string[]): readonly string[] =>
@@ -80,7 +77,7 @@ export async function copyFiles(bundle: string, from: CopyEnd, to: CopyEnd, foll
   const tar = ['env', 'COPYFILE_DISABLE=1', 'tar', followsLinks ? '-chf' : '-cf', '-', '-C', directory, '--', name];
   const packing = startProgram(at(from, tar), ['ignore', isStream(to) ? 'inherit' : 'pipe', 'inherit']);
   if (packing.child.stdout === null) return packing.exitCode;
-  const unpack = at(to, ['sh', '-c', unpackScript, 'sh', name, pathOf(to)]);
+  const unpack = at(to, scriptCommand('receive-copy.sh', [name, pathOf(to)]));
   const unpacking = startProgram(unpack, [packing.child.stdout, 'inherit', 'inherit']);
   packing.child.stdout.destroy();
   return (await Promise.all([packing.exitCode, unpacking.exitCode])).every((code) => code === 0) ? 0 : 1;

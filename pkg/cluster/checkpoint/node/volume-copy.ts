@@ -5,6 +5,7 @@ import { tarCreateFlags, tarEnvironment, tarExtractFlags } from '../../../base/a
 import { ignoreErrno } from '../../../base/errors.ts';
 import { inParallel } from '../../host/in-parallel.ts';
 import { mustRun } from '../../host/run-command.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
 import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
 import { areListingsEqual, compareListings, writeListing, type VolumeDifference } from './volume-listing.ts';
 
@@ -18,10 +19,10 @@ async function copyFiles(
   selection: readonly string[],
 ): Promise<void> {
   const exclusions = ['--anchored', '--no-wildcards', ...mounts.map((mount) => `--exclude=./${mount}`)];
-  const pack = `tar -C "$1" ${tarCreateFlags.join(' ')} --record-size=64K "\${@:3}"`;
-  const unpack = `tar -C "$2" ${tarExtractFlags.join(' ')} --record-size=64K`;
-  const script = `set -o noglob -o pipefail; ${pack} | ${unpack}`;
-  await mustRun('bash', ['-c', script, 'bash', source, target, ...exclusions, ...selection], { env: tarEnvironment() });
+  const pack = ['-C', source, ...tarCreateFlags, '--record-size=64K', ...exclusions, ...selection];
+  const unpack = ['-C', target, ...tarExtractFlags, '--record-size=64K'];
+  const [shell, ...args] = scriptCommand('copy-with-tar.sh', [String(pack.length), ...pack, ...unpack]);
+  await mustRun(shell, args, { env: tarEnvironment() });
 }
 
 async function copyAllFiles(source: string, target: string, mounts: readonly string[]): Promise<void> {

@@ -129,8 +129,9 @@ test("the build waits for the relay to a mirror on the host's loopback", async (
   process.env = { DEBIAN_MIRROR: `http://127.0.0.1:${port}/debian` };
   await build().finally(() => (process.env = env));
   const { Cmd } = JSON.parse(String(bodies.get('POST /containers/create'))) as { Cmd: string[] };
-  const [shell = '', flag = '', script = ''] = Cmd;
-  const result = await runCommand(shell, [flag, `sleep() { echo waiting; exit; }; ${script}`, directory, 'echo']);
+  const [shell = '', flag = '', script = '', name = '', , ports = ''] = Cmd;
+  const args = [name, directory, ports, 'false'];
+  const result = await runCommand(shell, [flag, `sleep() { echo waiting; exit; }; ${script}`, ...args]);
   expect(result.stdout).toBe('waiting\n');
 });
 

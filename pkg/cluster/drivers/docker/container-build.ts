@@ -6,6 +6,7 @@ import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import type { ImageBuild } from '../../rootfs/build-images.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
 import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchive } from './container-files.ts';
@@ -81,14 +82,11 @@ async function waitForBuilder(docker: Docker, signal: AbortSignal | undefined): 
 const relayedPorts = (): readonly number[] => loopbackPortsOf({ network: { mirrors: [] } }, process.env);
 
 function createBuilder(docker: Docker, Image: string): Promise<Docker.Container> {
-  // The relay can start only after the container, and the first download needs it.
-  const script = `for port in ${relayedPorts().join(' ')}; do
-    until (: < /dev/tcp/127.0.0.1/$port) 2> /dev/null || ((SECONDS > 60)); do sleep 0.1; done
-  done; "$@" --state-dir="$0" && mv "$0/cache/node.tar" /`;
+  const args = [stateDirectory, relayedPorts().join(' '), ...coxswain, 'cluster', 'node-image'];
   return docker.createContainer({
     name: builderName,
     Image,
-    Cmd: ['bash', '-c', script, stateDirectory, ...coxswain, 'cluster', 'node-image'],
+    Cmd: [...scriptCommand('build-in-container.sh', args)],
     // With a terminal, the build prints each step when it starts.
     Tty: true,
     Env: [...downloadVariables(process.env), `SSL_CERT_FILE=${caFile}`, `XDG_CACHE_HOME=${sharedCache}`],

@@ -11,6 +11,7 @@ import { imagePackagesDirectory, imageScriptsDirectory } from '../../config/node
 import { removePath } from '../../host/removal.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
 import { isComponentLayer, nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
 import { hostsFiles } from '../../images/outbound/hosts-files.ts';
 import { dockerArchive } from '../../images/oci/image-archives.ts';
@@ -28,14 +29,6 @@ import { formerImage, imageInputs, inputsLabel, localImage, nodeImageName } from
 export const imageScript = `${imageScriptsDirectory}/docker/cluster-container.sh`;
 const nodePackage = `${imagePackagesDirectory.slice(1)}/${nodePackageName}`;
 const secondNs = 1e9;
-
-/** Gives each file below the directories an inode of its own. */
-const unlinkScript = `
-  for directory; do
-    mv "$directory" "$directory.linked"
-    cp --archive --no-preserve=links -T "$directory.linked" "$directory"
-    rm -r "$directory.linked"
-  done`;
 
 const imageConfig = {
   Entrypoint: ['tini-static', '-g', '--', imageScript, 'node'],
@@ -86,10 +79,11 @@ async function writeImage(build: ImageBuild, work: string): Promise<OciLayout> {
     toolboxFor(cache).mustRun(command, { fix: 'check that the disk has 2 GB free' });
   await mkdir(work, { recursive: true });
   for (const [target, source] of Object.entries(sources))
-    await run('sh', '-c', 'umask 022 && mkdir -p "$1" && cp -alT "$0" "$1"', source, path.join(root, target));
+    await run(...scriptCommand('link-tree.sh', [source, path.join(root, target)]));
   // Pods on a node that is a container mount these layers, and would see the links.
   const unpackedLayers = snapshotDirectories(path.join(root, nodePackage, 'containerd')).map((each) => `${each}/fs`);
-  await run('sh', '-ec', unlinkScript, 'sh', ...unpackedLayers.filter((files) => !isComponentLayer(files)));
+  const workloadLayers = unpackedLayers.filter((files) => !isComponentLayer(files));
+  await run(...scriptCommand('separate-hard-links.sh', workloadLayers));
   await run('tar', '--sort=name', '--mtime=@0', '--numeric-owner', '-C', root, '-cf', layer, '.');
 
   const manifest: NodePackageManifest = {

@@ -15,6 +15,7 @@ import { seedImages } from '../../images/node-images/seed-images.ts';
 import { withTemporaryDaemon } from '../../images/node-images/temporary-daemon.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
 import { cacheFiles } from '../../state/layout.ts';
 import { isIntact, recordContents } from '../../state/tree-contents.ts';
 
@@ -70,15 +71,6 @@ export function dockerImageStore(cache: string, bin: string): ImageStore {
   return new ImageStore(cacheFiles.dockerImages.pathIn(cache), { select, unpack });
 }
 
-/** Usage: LAYER... */
-const copyLayersScript = `
-set -e
-for layer; do
-  cp --archive -T "$layer" "$layer.new"
-  rm -r "$layer"
-  mv "$layer.new" "$layer"
-done`;
-
 /** Replaces the hard links to the template's files, which pods would see. */
 async function copyWorkloadLayers(root: string): Promise<void> {
   const driver = path.join(root, 'overlay2');
@@ -86,7 +78,7 @@ async function copyWorkloadLayers(root: string): Promise<void> {
     .map((name) => path.join(driver, name, 'diff'))
     .filter((layer) => pathExists(layer) && !isComponentLayer(layer));
   if (layers.length === 0) return;
-  await toolboxFor(root).mustRun(['sh', '-c', copyLayersScript, 'copy-layers', ...layers]);
+  await toolboxFor(root).mustRun(scriptCommand('replace-with-copies.sh', layers));
   await toolboxFor(root).sync(root);
 }
 

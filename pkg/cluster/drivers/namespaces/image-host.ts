@@ -10,8 +10,9 @@ import { readValue } from '../../host/proc.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { nodePids, sandboxPid } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
 import { BuildCollector } from '../../images/retention/build-collector.ts';
-import { janitorScript } from '../../images/changes/work-directory.ts';
+import { journalName } from '../../images/changes/work-directory.ts';
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { listImageUsers, type ImageUser } from '../../images/retention/image-users.ts';
 import { containerdSocket, NodeRuntime, type RuntimeAddress } from '../../images/node-images/node-runtime.ts';
@@ -59,13 +60,13 @@ export function runInSandbox(root: string, command: readonly string[]): Promise<
   return mustRun(program, args);
 }
 
-/** Starts `janitorScript`, in a session that Ctrl+C does not reach. It ends with the cluster at the latest. */
+/** Starts image-janitor.sh, in a session that Ctrl+C does not reach. It ends with the cluster at the latest. */
 export function startJanitor(root: string, workDirectory: string): () => void {
   const sockets = runtimesInSandbox(root).map(({ rootDirectory }) => rootDirectory + containerdSocket);
   const [program, ...args] = inSandbox(
     root,
     ['mount', 'pid'],
-    ['sh', '-c', janitorScript, 'sh', workDirectory, ...sockets],
+    scriptCommand('image-janitor.sh', [workDirectory, journalName, ...sockets]),
   );
   const janitor = spawn(program, args, { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
   janitor.on('error', () => undefined).unref();

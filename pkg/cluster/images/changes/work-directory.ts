@@ -34,18 +34,3 @@ export async function removeWorkDirectory(directory: string): Promise<void> {
   await rm(path.join(directory, journalName), { force: true });
   await rm(directory, { recursive: true, force: true });
 }
-
-/**
- * Usage: DIRECTORY SOCKET...
- *
- * Waits for a line. If its input ends without one, the command was killed, and this removes what it has left.
- */
-export const janitorScript = `
-read -r _ && exit
-directory=$1
-shift
-[ ! -e "$directory/${journalName}" ] || exit
-rm -rf "$directory"
-for socket; do
-  ctr --address "$socket" --namespace k8s.io leases delete --sync "\${directory##*/}"
-done`;
