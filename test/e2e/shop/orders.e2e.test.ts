@@ -10,8 +10,6 @@ import { OrdinaryUser } from '../smoke/ordinary-user.ts';
 import { provideShopInputs } from './shop-inputs.ts';
 import { currentUser, ShopProject, vitestDirectory } from './shop-project.ts';
 
-jest.setTimeout(1_800_000);
-
 type Suite = (project: ShopProject) => Promise<void>;
 
 async function withoutRoot(suite: Suite) {
@@ -54,10 +52,13 @@ const clusters = [
   { cluster: 'container', onHost: withDockerEngine },
 ];
 const firstSeed = Number(process.env['SEED'] ?? 0);
-const orders = Array.from({ length: Number(process.env['SEEDS'] ?? clusters.length) }, (_, index) => {
-  const seed = firstSeed + index;
-  return { seed, runner: seed % 2 === 0 ? 'jest' : 'vitest', ...clusters[seed % clusters.length]! } as const;
-});
+const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? clusters.length) }, (_, index) => firstSeed + index);
+jest.setTimeout(900_000 + seeds.length * 300_000);
+
+function runOrder(project: ShopProject, cluster: string, seed: number) {
+  if (seed % 2 === 0) return project.runSuite(cluster, 'jest', ['--randomize', `--seed=${seed}`]);
+  return project.runSuite(cluster, 'vitest', ['--sequence.shuffle.tests', `--sequence.seed=${seed}`]);
+}
 
 beforeAll(async () => {
   await provideShopInputs();
@@ -65,15 +66,16 @@ beforeAll(async () => {
   await mustRun(process.execPath, [cli, 'cluster', 'images']);
 });
 
-for (const { seed, runner, cluster, onHost } of orders) {
-  const shuffleFlags = {
-    jest: ['--randomize', `--seed=${seed}`],
-    vitest: ['--sequence.shuffle.tests', `--sequence.seed=${seed}`],
-  };
-  testWith(rootUser)(`order ${seed} passes on a ${cluster} cluster with ${runner}`, () =>
+for (const [index, { cluster, onHost }] of clusters.entries()) {
+  const ownSeeds = seeds.filter((seed) => seed % clusters.length === index);
+  if (ownSeeds.length === 0) continue;
+  testWith(rootUser)(`orders ${ownSeeds.join(', ')} pass on ${cluster} clusters`, () =>
     onHost(async (project) => {
       await project.create();
-      expect(await project.runSuite(cluster, runner, shuffleFlags[runner])).toBe(15);
+      for (const seed of ownSeeds) {
+        process.stderr.write(`Running order ${seed} on a ${cluster} cluster.\n`);
+        expect(await runOrder(project, cluster, seed)).toBe(15);
+      }
     }),
   );
 }

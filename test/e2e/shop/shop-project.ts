@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from '../../support/temporary-cluster.ts';
@@ -72,6 +72,7 @@ export class ShopProject {
       `SHOP_IMAGE=${path.join(user.checkout, shopPaths.image)}`,
     ];
     const args = [...flags, ...reportFlags, `--outputFile=${reportFile}`];
+    rmSync(reportFile, { force: true });
     try {
       await user.run(['env', `--chdir=${this.#directory}`, ...variables, ...command, ...args]);
     } catch (cause) {
