@@ -106,6 +106,14 @@ test.each([
   expect(await waiting).toBe(`configmap/${name}-1 condition met\nconfigmap/${name}-2 condition met\n`);
 });
 
+test('wait prints the object in the state that has met the condition', async () => {
+  await ok('create configmap counter');
+  let count = 0;
+  const waiting = ok('wait cm/counter --for=jsonpath={.metadata.labels.count}=5 -o jsonpath={.metadata.labels.count}');
+  while (count < 5) await ok(`label cm/counter --overwrite count=${++count}`);
+  expect(await waiting).toBe('5');
+});
+
 test('runs a pod, waits for it and drains its node', async () => {
   expect(await ok('run p --image=nginx')).toBe('pod/p created\n');
   expect(await ok('wait --for=condition=Ready pod/p')).toBe('pod/p condition met\n');

@@ -30,8 +30,14 @@ async function observedVersions(pod: string): Promise<ReadonlyMap<string, string
   const containers = names.map((image, index) => ({ name: `c${index}`, image, imagePullPolicy: 'Never', command }));
   const overrides = JSON.stringify({ spec: { nodeName: 'w1-k8s', containers } });
   await developer.coxswain('kubectl', 'run', pod, '--image=none', '--restart=Never', `--overrides=${overrides}`);
-  const wait = ['wait', `pod/${pod}`, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=2m'];
-  const output = await developer.coxswain('kubectl', ...wait, '--output=jsonpath={.status.containerStatuses}');
+  await developer.coxswain('kubectl', 'wait', `pod/${pod}`, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=2m');
+  const output = await developer.coxswain(
+    'kubectl',
+    'get',
+    'pod',
+    pod,
+    '--output=jsonpath={.status.containerStatuses}',
+  );
   const statuses = JSON.parse(output) as readonly ProbeStatus[];
   const version = (index: number): string | undefined =>
     statuses.find(({ name }) => name === `c${index}`)?.state.terminated?.message?.trim();

@@ -7,6 +7,7 @@ import { choiceFlags, printFlags } from '../../flags/flag-sets.ts';
 import { duration, list, many, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
 import { type FoundObject, forEachObject, isNotFoundStatus } from '../../objects/read-objects.ts';
+import type { KubeObject } from '../../server/object.ts';
 import { type WaitCondition, parseWaitCondition } from './conditions.ts';
 
 const defaultMs = 30_000;
@@ -40,18 +41,20 @@ async function untilCreated(call: Call, signal: AbortSignal): Promise<void> {
   while (!(await allExist(call))) await sleep(call.terminal.clock, pollMs, { signal });
 }
 
+/** Returns the object in the state that has met the condition. */
 async function untilReached(
   { server }: Call,
   found: FoundObject,
   goal: WaitCondition,
   signal: AbortSignal,
-): Promise<void> {
-  if (goal.for === 'create') return;
+): Promise<KubeObject> {
+  if (goal.for === 'create') return found.object;
   const { uid } = found.object.metadata;
   for await (const object of followObject(server, found, signal)) {
-    if (goal.for === 'delete' && (object === undefined || object.metadata.uid !== uid)) return;
-    if (goal.for === 'state' && object !== undefined && goal.isReached(object)) return;
+    if (goal.for === 'delete' && (object === undefined || object.metadata.uid !== uid)) break;
+    if (goal.for === 'state' && object !== undefined && goal.isReached(object)) return object;
   }
+  return found.object;
 }
 
 async function run(call: Call): Promise<undefined> {
@@ -63,11 +66,11 @@ async function run(call: Call): Promise<undefined> {
   const given = flags.ms('timeout', defaultMs);
   const limitMs = given < 0 ? weekMs : given;
   const end = terminal.clock.monotonicMs() + limitMs;
-  const within = async (late: string, use: (until: AbortSignal) => Promise<void>): Promise<void> => {
+  const within = async <T>(late: string, use: (until: AbortSignal) => Promise<T>): Promise<T> => {
     const left = Math.max(1, end - terminal.clock.monotonicMs());
     const deadline = startDeadline(signal, terminal.clock, left, new Failure(`error: ${late}`));
     try {
-      await use(deadline.signal);
+      return await use(deadline.signal);
     } finally {
       deadline.end();
     }
@@ -76,13 +79,14 @@ async function run(call: Call): Promise<undefined> {
   const isForDelete = goals.some((goal) => goal.for === 'delete');
   const count = await forEachNamed(call, isForDelete, async (found) => {
     for (const goal of goals) {
+      let { object } = found;
       if (limitMs > 0)
-        await within(`${timedOut} on ${found.kind.plural}/${found.name}`, (until) =>
+        object = await within(`${timedOut} on ${found.kind.plural}/${found.name}`, (until) =>
           untilReached(call, found, goal, until),
         );
       else if (goal.for === 'delete' || (goal.for === 'state' && !goal.isReached(found.object)))
         throw new Failure(`error: condition not met for ${found.kind.plural}/${found.name}`);
-      print(found.object, 'condition met');
+      print(object, 'condition met');
     }
   });
   if (count === 0 && !isForDelete) throw new Failure(noResources);
