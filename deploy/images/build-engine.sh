@@ -27,7 +27,8 @@ mount --bind "$sockets" run/sockets
 : > run/network
 mount --no-canonicalize --bind "$network" run/network
 mount --rbind /dev dev
-# init-node.sh explains this variable.
+# init-node.sh explains this device, and the variable below.
+if { mknod -m 666 run/null c 1 3 && true < run/null; } 2> /dev/null; then mount --bind run/null dev/null; fi
 LIBMOUNT_FORCE_MOUNT2=always mount -t proc -o "$PROC_OPTIONS" builder proc
 LIBMOUNT_FORCE_MOUNT2=always mount -t sysfs -o "$SYSFS_OPTIONS" builder sys
 # As root, dockerd would change the host's limits.

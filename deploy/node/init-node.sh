@@ -88,10 +88,17 @@ configure_system() {
   # tools/crun-rootless applies these to the config.json of each container.
   [ ${#spec_edits[@]} = 0 ] || printf '%s\n' "${spec_edits[@]}" > /run/spec-edits.sed
   [ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' > /etc/crictl.yaml
+  replace_null_device
   # The rest of /dev is the host's.
   if [ -d /dev/shm ]; then mount -t tmpfs -o nosuid,nodev shm /dev/shm; fi
   set_product_uuid
   mount --make-rshared /
+}
+
+# crun gives a container's standard input to the container's user, and that is usually /dev/null. It must not be the
+# host's. Without root, neither mknod nor that change of the owner is possible.
+replace_null_device() {
+  if { mknod -m 666 /run/null c 1 3 && true < /run/null; } 2> /dev/null; then mount --bind /run/null /dev/null; fi
 }
 
 # Kubernetes expects each node to have its own system UUID.

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { afterAll, expect, test } from '@jest/globals';
 import { apply, kubectl, clusterNode, readyPods, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
@@ -36,4 +36,13 @@ spec:
     expect((await clusterNode(node).exec(['cat', ...files])).stdout).toBe(`${node}\n`.repeat(folders.length));
   expect(folders.filter((folder) => existsSync(folder))).toEqual([]);
   await kubectl('delete', 'daemonset', name);
+});
+
+test("the user of a pod does not become the owner of the host's /dev/null", async () => {
+  const owner = statSync('/dev/null').uid;
+  const overrides = JSON.stringify({ spec: { securityContext: { runAsUser: owner + 1234 } } });
+  await kubectl('run', name, '--image=busybox:1.35', '--restart=Never', `--overrides=${overrides}`, '--', 'true');
+  await kubectl('wait', `pod/${name}`, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=2m');
+  await kubectl('delete', 'pod', name);
+  expect(statSync('/dev/null').uid).toBe(owner);
 });
