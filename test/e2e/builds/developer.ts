@@ -1,12 +1,13 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import type { CommandOptions, CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { buildEntries } from '../../../pkg/cluster/host/rootfs.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { provideBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
+import { userCacheFiles } from '../../../pkg/cluster/state/layout.ts';
+import { fetchBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { eventually, repository } from '../cluster/cluster.ts';
 
 const simulate = path.join(repository, 'test/platforms/hosts/simulate.sh');
@@ -56,7 +57,7 @@ export class Developer {
     mkdirSync(cache, { recursive: true });
     await mustRun('cp', ['-a', ...entries, cache]);
     if (!downloads) {
-      await provideBuildKit(stateDirectory);
+      await this.#cacheBuildKit();
       this.#network?.kill();
       const network = spawn('unshare', ['--net', 'sh', '-c', 'echo; exec cat']);
       await once(network.stdout, 'data');
@@ -64,7 +65,15 @@ export class Developer {
     }
     // This makes the user the owner of the home directory.
     await this.run(['true']);
-    await mustRun('chown', ['-R', `--reference=${this.home}`, path.join(this.home, 'state')]);
+    const directories = ['state', 'cache'].map((name) => path.join(this.home, name)).filter(existsSync);
+    await mustRun('chown', ['-R', `--reference=${this.home}`, ...directories]);
+  }
+
+  /** Fills the user's cache, as the first build of an earlier cluster would have. */
+  async #cacheBuildKit(): Promise<void> {
+    const versions = userCacheFiles.buildPrograms.pathIn(path.join(this.home, 'cache/coxswain'));
+    mkdirSync(versions, { recursive: true, mode: 0o700 });
+    await mustRun('cp', ['-a', '--update', await fetchBuildKit(), versions]);
   }
 
   /** Starts a registry of the user's own, which no cluster knows. */

@@ -1,7 +1,5 @@
 // The build cache of a user with several clusters, and what frees its space.
-import path from 'node:path';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
-import { provideBuildKit } from '../../support/buildkit.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { Developer } from './developer.ts';
 
@@ -24,12 +22,6 @@ async function usedMegabytes(): Promise<number> {
 beforeAll(async () => {
   await developer.createCluster(['--quick'], false);
   await developer.coxswain('fork', 'default', 'other');
-  await provideBuildKit(path.join(developer.stateDirectory, '../other'));
-  await mustRun('chown', [
-    '-R',
-    `--reference=${developer.home}`,
-    path.join(developer.stateDirectory, '../other/cache/builder'),
-  ]);
 });
 afterAll(() => developer.remove());
 
