@@ -45,7 +45,7 @@ up() {
     node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"
 }
 fails_without_kvm() { # the host may have /dev/kvm, so Vagrant gets a /dev without it
-  local hide='mount -t tmpfs dev "$0" && cp -a /dev/{null,urandom,fd,std*} "$0" && mount --move "$0" /dev && exec "$@"'
+  local hide='mount -t tmpfs -o mode=755 dev "$0" && cp -a /dev/{null,urandom,fd,std*} "$0" && mount --move "$0" /dev && exec "$@"'
   mkdir -p "$work/dev"
   ! EMULATION='' in_libvirt unshare --mount bash -c "$hide" "$work/dev" vagrant up >"$work/refusal" 2>&1 &&
     grep -q '^failed: this host has no KVM' "$work/refusal"
