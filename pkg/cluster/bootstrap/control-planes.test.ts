@@ -82,6 +82,12 @@ test('the taint is removed from the nodes that have it, again after a conflict, 
   });
 });
 
+test('the taint is removed after a request has timed out', async () => {
+  const nodes = [{ metadata: { name: 'm-k8s' }, spec: { taints: [{ key: role }] } }];
+  const timeout = new ClientError('unavailable', 'no response within 30000 ms', { status: 0, reason: '' });
+  expect(await patchesOf(nodes, timeout)).toHaveLength(2);
+});
+
 test('keepalived prefers a node whose API server is ready, and a returning node does not preempt', () => {
   const text = keepalivedConfig('m2-k8s', '192.168.1.100');
   expect(text).toMatch(/192\.168\.1\.100\/24/);

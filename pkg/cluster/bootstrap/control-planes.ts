@@ -47,7 +47,7 @@ const taint = 'node-role.kubernetes.io/control-plane';
 /** kubeadm sets it on control-plane nodes. Neither the built-in load balancer nor MetalLB uses such a node. */
 const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
 
-/** Controllers change the taints of a new node too. */
+/** Controllers change the taints of a new node too, and on a slow host a request can time out. */
 const attemptsMax = 10;
 
 /** Lets the control-plane nodes run pods and announce load balancer addresses, for a cluster without workers. */
@@ -66,7 +66,9 @@ export async function untaintControlPlanes(client: Pick<ApiClient, 'raw'>, attem
         await client.raw('PATCH', `/api/v1/nodes/${name}`, patch, { contentType: 'application/merge-patch+json' });
     }
   } catch (cause) {
-    if (hasCode(cause, 'conflict') && attempt < attemptsMax) return untaintControlPlanes(client, attempt + 1);
+    if (hasCode(cause, 'conflict', 'unavailable') && attempt < attemptsMax) {
+      return untaintControlPlanes(client, attempt + 1);
+    }
     const message = `cannot remove the taint ${taint}: ${errorMessage(cause)}`;
     throw new ClusterError('command-failed', message, `run "kubectl taint nodes --all ${taint}-"`, { cause });
   }
