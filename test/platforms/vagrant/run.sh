@@ -3,7 +3,7 @@
 # hour. The VMs have no external network, and are removed afterwards.
 #
 # WORKERS=0 tests only the control plane. KEEP=1 keeps the VMs for inspection. VAGRANT_WORK is a directory with a short
-# path, which caches the image.
+# path, which caches the image. After KEEP=1, RESUME=TEXT continues with the step whose title contains TEXT.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 here=$PWD/test/platforms/vagrant work=${VAGRANT_WORK:-${VAGRANT_LAB:-/tmp/coxswain-vagrant}} workers=${WORKERS:-2}
@@ -13,7 +13,8 @@ export EMULATION=1 IMAGE_MIRROR=http://127.0.0.1:8099 WORKERS=$workers VAGRANT_N
 export KUBECONFIG=$work/state/kubeconfig
 # The VMs start one at a time, because they share the CPUs that emulate them.
 export VAGRANT_NO_PARALLEL=1
-rm -rf "$work/state"; mkdir -p "$work/state"
+[ -n "${RESUME:-}" ] || rm -rf "$work/state"
+mkdir -p "$work/state"
 # The VMs cannot download anything, so packages and images come from the checkout.
 ln -sfn "$PWD/.coxswain/cache" "$work/state/cache"
 
