@@ -5,12 +5,15 @@ import path from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 
 const dist = path.resolve(import.meta.dirname, '../../dist');
+const { npm_lifecycle_event: event, npm_command: command } = process.env;
+const isInstallingClone = event === 'prepare' && command !== 'pack' && command !== 'publish';
+// Only an archive is downloaded, so only its size is worth a wait. The highest quality, 11, would take minutes.
+const quality = isInstallingClone ? 4 : 9;
 
 function compress(file, bytes) {
   const { BROTLI_PARAM_QUALITY, BROTLI_PARAM_LGWIN, BROTLI_PARAM_SIZE_HINT } = constants;
-  // The bundles repeat each other, and the 16 MB window spans the largest one. The highest quality, 11, would take
-  // minutes.
-  const params = { [BROTLI_PARAM_QUALITY]: 9, [BROTLI_PARAM_LGWIN]: 24, [BROTLI_PARAM_SIZE_HINT]: bytes.length };
+  // The bundles repeat each other, and the 16 MB window spans the largest one.
+  const params = { [BROTLI_PARAM_QUALITY]: quality, [BROTLI_PARAM_LGWIN]: 24, [BROTLI_PARAM_SIZE_HINT]: bytes.length };
   writeFileSync(`${file}.new`, brotliCompressSync(bytes, { params }));
   renameSync(`${file}.new`, file);
 }
