@@ -13,7 +13,8 @@ from sqlalchemy import create_engine, text
 from sqlalchemy.exc import OperationalError
 
 app = Flask("shop")
-database = create_engine("postgresql://shop@postgres/postgres")
+# A connection that is opened before its Service exists gets no response for two minutes.
+database = create_engine("postgresql://shop@postgres/postgres?connect_timeout=2")
 cache = Redis("redis")
 receipts = Path("/receipts")
 
