@@ -25,6 +25,14 @@ function childrenOf(...parents: readonly number[]): readonly Process[] {
     .filter(({ parent }) => parents.includes(parent));
 }
 
+/** Earlier test files have left their idle shells in this process, each with the zombies of its last commands. */
+const earlierPids = process.platform === 'linux' ? childrenOf(process.pid).map(({ pid }) => pid) : [];
+
+function shellPids(): readonly number[] {
+  const pids = childrenOf(process.pid).map(({ pid }) => pid);
+  return pids.filter((pid) => !earlierPids.includes(pid));
+}
+
 test('passes arguments unchanged, and includes the output in errors', async () => {
   const words = ["it's", '$HOME `id` "x"', 'two\nlines', '\\', '*', ''];
   await shell.run('test', [words.join('|'), '=', 'it\'s|$HOME `id` "x"|two\nlines|\\|*|']);
@@ -40,11 +48,11 @@ testWith(linux)('runs commands in parallel and leaves no zombies', async () => {
   // The first command exits only after the second has written.
   await Promise.all([shell.run('cat', [pipe]), shell.run('sh', ['-c', 'echo x > "$0"', pipe])]);
   await shell.run('rm', [pipe]);
-  const ended = (): number =>
-    childrenOf(...childrenOf(process.pid).map(({ pid }) => pid)).filter(({ state }) => state === 'Z').length;
+  const ended = (): number => childrenOf(...shellPids()).filter(({ state }) => state === 'Z').length;
   for (let n = 0; n < 10; n++) await shell.run('true', []);
   // Each command reaps those that exited before it.
   for (let n = 0; n < 100 && ended() > 2; n++) await shell.run('true', []);
+  expect(shellPids()).toHaveLength(1);
   expect(ended()).toBeLessThanOrEqual(2);
 });
 
@@ -52,7 +60,7 @@ testWith(linux)('commands of a killed shell still complete, and the next command
   const running = shell.run('sh', ['-c', 'sleep 0.5; exit 3']);
   // This returns once the first command has started.
   await shell.run('true', []);
-  for (const { pid } of childrenOf(process.pid)) process.kill(pid, 'SIGKILL');
+  for (const pid of shellPids()) process.kill(pid, 'SIGKILL');
   await expect(running).rejects.toThrow('exited with code 3');
   await shell.run('true', []);
 });
