@@ -121,6 +121,7 @@ export class CgroupTree {
   /** All mounts where runtimes create cgroups: besides v1 controllers also a cgroup2 tree without controllers. */
   readonly #everywhere: readonly CgroupMount[];
   readonly #meminfo: string;
+  #lastDelegation = Promise.resolve();
   #pageBytes: number | undefined;
   readonly version: 1 | 2;
   constructor(deps: {
@@ -170,10 +171,17 @@ export class CgroupTree {
           await mkdir(directory, { recursive: true });
           if (mount.controllers.includes('cpuset')) await inheritCpuset(mount.path, name);
         }
-        if (mount.version === 2) await this.#delegate(mount.path, name);
+        if (mount.version === 2) await this.#delegateInTurn(mount.path, name);
       }),
     );
     await this.#apply(name, limits);
+  }
+
+  /** The kernel lists a controller as enabled before it has created its files, so no call may read during a write. */
+  #delegateInTurn(root: string, name: string): Promise<void> {
+    const delegation = this.#lastDelegation.then(() => this.#delegate(root, name));
+    this.#lastDelegation = delegation.catch(() => undefined);
+    return delegation;
   }
 
   async #delegate(root: string, name: string): Promise<void> {
