@@ -1,13 +1,43 @@
+/**
+ * Keeps V8 from optimizing code that will not run often enough to repay it. In a test cluster, most functions run a few
+ * hundred times. Under sustained load, V8's defaults are better, so they are restored.
+ */
 import { setFlagsFromString } from 'node:v8';
 
-/**
- * How much bytecode a function runs before V8 considers optimizing it: V8's default, and the values during startup. The
- * API server does the most work during startup, so its value is lower.
- */
-const budgetBytes = { later: 66 * 1024, whileStarting: 660 * 1024, ofApiServer: 264 * 1024 };
-/** Startup is over after this much wall-clock time or CPU time, whichever comes first. The API server needs more. */
-const startSeconds = { time: 30, processor: 2, processorOfApiServer: 5 };
-const checkMs = 500;
+/** How much bytecode a function runs before V8 considers optimizing it. */
+const defaultBudgetBytes = 66 * 1024;
+
+interface Usage {
+  readonly uptimeSeconds: number;
+  readonly cpuSeconds: number;
+  /** How much of one core the process has used since the previous check. */
+  readonly recentLoad: number;
+}
+
+interface Deferral {
+  readonly budgetBytes: number;
+  readonly checkMs: number;
+  readonly isOver: (usage: Usage) => boolean;
+}
+
+const untilStarted: Deferral = {
+  budgetBytes: 660 * 1024,
+  checkMs: 500,
+  isOver: ({ uptimeSeconds, cpuSeconds }) => uptimeSeconds >= 30 || cpuSeconds >= 2,
+};
+
+/** Every start is busy, so the first seconds do not count. */
+const untilBusy: Deferral = {
+  budgetBytes: 1500 * 1024,
+  checkMs: 3000,
+  isOver: ({ cpuSeconds, recentLoad }) => cpuSeconds >= 60 || (cpuSeconds >= 5 && recentLoad >= 0.75),
+};
+
+/** These run much different code for each pod. */
+const largePrograms = ['kube-apiserver', 'kube-controller-manager', 'kubelet', 'single-node'];
+
+/** With this flag, V8 never collects in parallel. */
+const hasParallelCollector = !process.execArgv.includes('--single-threaded-gc');
 
 /**
  * Reports whether this V8 has the --interrupt-budget flag. From version 12 on, V8 counts calls instead and prints an
@@ -17,28 +47,28 @@ export function hasInterruptBudget(v8Version: string): boolean {
   return Number.parseInt(v8Version, 10) < 12;
 }
 
-/**
- * Defers most JIT optimization until startup is over. While a cluster starts, a dozen processes run a lot of code a few
- * hundred times and never again, and optimizing it took a tenth of their CPU time. The budget must be restored, or API
- * requests would take 50% more CPU time.
- */
-export function deferOptimization(program: string | undefined): void {
-  if (!hasInterruptBudget(process.versions.v8)) return;
-  const [budget, processorSeconds] =
-    program === 'kube-apiserver'
-      ? [budgetBytes.ofApiServer, startSeconds.processorOfApiServer]
-      : [budgetBytes.whileStarting, startSeconds.processor];
-  setFlagsFromString(`--interrupt-budget=${budget}`);
+export function deferOptimization(program: string | undefined, v8Version = process.versions.v8): void {
+  if (!hasInterruptBudget(v8Version)) return;
+  const { budgetBytes, checkMs, isOver } = largePrograms.includes(program ?? '') ? untilBusy : untilStarted;
+  setFlagsFromString(`--interrupt-budget=${budgetBytes}`);
+  // With few live objects, waking other threads costs more than they save.
+  setFlagsFromString('--no-parallel-scavenge');
+  let previousCpuSeconds = 0;
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
-    if (process.uptime() < startSeconds.time && (user + system) / 1e6 < processorSeconds) return;
-    resumeOptimization();
+    const cpuSeconds = (user + system) / 1e6;
+    const recentLoad = (cpuSeconds - previousCpuSeconds) / (checkMs / 1000);
+    previousCpuSeconds = cpuSeconds;
+    if (!isOver({ uptimeSeconds: process.uptime(), cpuSeconds, recentLoad })) return;
+    resumeOptimization(v8Version);
     clearInterval(timer);
   }, checkMs);
   timer.unref();
 }
 
-/** Restores V8's default. */
-export function resumeOptimization(): void {
-  if (hasInterruptBudget(process.versions.v8)) setFlagsFromString(`--interrupt-budget=${budgetBytes.later}`);
+/** Restores V8's defaults. */
+export function resumeOptimization(v8Version = process.versions.v8): void {
+  if (!hasInterruptBudget(v8Version)) return;
+  setFlagsFromString(`--interrupt-budget=${defaultBudgetBytes}`);
+  if (hasParallelCollector) setFlagsFromString('--parallel-scavenge');
 }
