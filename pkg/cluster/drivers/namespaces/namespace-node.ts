@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
-import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
+import { existsSync, lstatSync, readFileSync } from 'node:fs';
+import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { attempt } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { builtInServices } from '../../../systemd/units/names.ts';
 import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
@@ -64,6 +65,11 @@ function environment(bin: string): Readonly<Record<string, string | undefined>> 
     KUBECONFIG: adminKubeconfig,
     HOME: home,
   };
+}
+
+/** A start asks this a thousand times. Through the thread pool, that would take a fifth of a second. */
+function isSymbolicLink(file: string): boolean {
+  return attempt(() => lstatSync(file, { throwIfNoEntry: false }))?.isSymbolicLink() === true;
 }
 
 /**
@@ -188,8 +194,7 @@ export class NamespaceNode implements ClusterNode {
     let seen = this.pathFromHere('');
     for (const part of file.split('/').filter((name) => name !== '')) {
       seen += `/${part}`;
-      const found = await lstat(seen).catch(() => undefined);
-      if (part === '..' || found?.isSymbolicLink() === true) return undefined;
+      if (part === '..' || isSymbolicLink(seen)) return undefined;
     }
     return seen;
   }
