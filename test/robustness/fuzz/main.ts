@@ -26,7 +26,8 @@ async function runTarget(assignment: Omit<Assignment, 'shared'>): Promise<{ inpu
   const findings: Finding[] = [];
   const worker = new Worker(workerFile, {
     workerData: { ...assignment, shared: current.shared },
-    execArgv: ['--enable-source-maps'],
+    // Loading the source map would take longer than most targets do.
+    execArgv: assignment.replay === undefined ? [] : ['--enable-source-maps'],
     resourceLimits: { maxOldGenerationSizeMb: heapMb, stackSizeMb: 1 },
   });
   let last = { count: 0, cpuSeconds: cpuSeconds() };
@@ -54,7 +55,9 @@ function print(target: string, { input, report }: Finding): void {
   writeFileSync(file, input);
   const lines = report.split('\n').map((line) => line.slice(0, 400));
   process.stdout.write(`FAIL ${target}: ${lines.slice(0, 9).join('\n')}\n`);
-  process.stdout.write(`  to repeat: make fuzz ONLY=${target} REPLAY=${path.relative('.', file)}\n`);
+  process.stdout.write(
+    `  to repeat it with the source lines: make fuzz ONLY=${target} REPLAY=${path.relative('.', file)}\n`,
+  );
 }
 
 async function main(): Promise<void> {
@@ -66,7 +69,12 @@ async function main(): Promise<void> {
   if (names.some((name) => !Object.hasOwn(targets, name)))
     throw new Error(`--only: the targets are ${Object.keys(targets).join(', ')}`);
   mkdirSync(outputDirectory, { recursive: true });
-  const bundle = { bundle: true, platform: 'node', sourcemap: 'inline', sourcesContent: false } as const;
+  const bundle = {
+    bundle: true,
+    platform: 'node',
+    sourcemap: values.replay !== undefined && 'inline',
+    sourcesContent: false,
+  } as const;
   buildSync({ ...bundle, entryPoints: ['test/robustness/fuzz/worker.ts'], outfile: workerFile, logLevel: 'error' });
   process.on('exit', () => rmSync(workerFile));
   const replay = values.replay === undefined ? undefined : readFileSync(values.replay);

@@ -30,7 +30,7 @@ async function fuzz({ target: name, seed, shared, replay }: Assignment): Promise
     } catch (err) {
       const report = err instanceof Error ? (err.stack ?? err.message) : String(err);
       // One finding for each place that throws.
-      const place = /\n +at .*\.ts:.*/.exec(report)?.[0] ?? report;
+      const place = /\n +at .*\.(ts|cjs):.*/.exec(report)?.[0] ?? report;
       if (!reported.has(place)) parentPort?.postMessage({ input: Uint8Array.from(input), report } satisfies Finding);
       reported.add(place);
     }
