@@ -61,11 +61,11 @@ export function jestProject(name: string, ...patterns: readonly string[]): Runna
   return inJest(patterns.join('|') || '.', '--selectProjects', name);
 }
 
-/**
- * Runs Jest with more workers than there are cores, for files that wait for timers or processes. They use no network,
- * so they need no extra CAs, which would cost each Node.js process a tenth of a second to parse.
- */
+/** For a stage that downloads nothing. Extra CAs would cost each Node.js process a tenth of a second to parse. */
+export const withoutExtraCas: NodeJS.ProcessEnv = { NODE_EXTRA_CA_CERTS: undefined };
+
+/** Runs Jest with more workers than there are cores, for files that wait for timers or processes. */
 export function withExtraWorkers(count: number, { command }: Runnable): Runnable {
   const workers = Math.min(availableParallelism() + count, 8);
-  return { command: [...command, `--maxWorkers=${workers}`], isJest: true, env: { NODE_EXTRA_CA_CERTS: undefined } };
+  return { command: [...command, `--maxWorkers=${workers}`], isJest: true, env: withoutExtraCas };
 }

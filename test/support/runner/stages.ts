@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { basicIntegrationFiles, clusterSample, longUnitFiles, node24Files, slowSample } from './file-lists.ts';
 import { node24Program, type Need } from './stage-needs.ts';
-import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers } from './stage.ts';
+import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
 import type { Command, Stage } from './stage.ts';
 
 const tsc = (project: string): Command => node('node_modules/@typescript/native/bin/tsc', '-p', project);
@@ -84,8 +84,15 @@ export const ciStages: readonly Stage[] = [
   ...furtherChecks,
   { name: 'long-unit', ...withExtraWorkers(0, jestProject('unit', ...longUnitFiles)), needs: [] },
   { name: 'integration', ...withExtraWorkers(2, jestProject('integration')), needs: ['linux'] },
-  check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']),
-  { name: 'slow-sample', ...inJest(...slowSample, '--runInBand'), needs: ['linux'], sharing: 'core' },
+  { ...check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']), env: withoutExtraCas },
+  {
+    name: 'slow-sample',
+    ...inJest(...slowSample, '--runInBand'),
+    env: withoutExtraCas,
+    needs: ['linux'],
+    sharing: 'core',
+  },
+  { ...check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')), env: withoutExtraCas },
   {
     name: 'node-24',
     command: [
@@ -99,7 +106,7 @@ export const ciStages: readonly Stage[] = [
     ],
     isJest: true,
     env: {
-      NODE_EXTRA_CA_CERTS: undefined,
+      ...withoutExtraCas,
       PATH: `${path.dirname(node24Program)}${path.delimiter}${process.env['PATH']}`,
     },
     needs: ['node 24'],
@@ -120,7 +127,6 @@ export const ciStages: readonly Stage[] = [
   }),
   check('fuzz', script('test/robustness/fuzz/main.ts')),
   check('decisions', script('test/upstream/decisions/main.ts')),
-  check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')),
   {
     // These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it.
     ...check('vagrantfile', [

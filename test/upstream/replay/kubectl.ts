@@ -30,6 +30,8 @@ export class Kubectl {
     this.#clock = clock;
     this.#environment = {
       PATH: process.env['PATH'] ?? '',
+      // By default, kubectl spends a fifth of its start on garbage collection.
+      GOGC: '1000',
       HOME: directory,
       KUBECONFIG: kubeconfig,
       KUBECACHEDIR: cacheDirectory,
