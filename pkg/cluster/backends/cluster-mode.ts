@@ -6,6 +6,8 @@ import type { VersionMode } from '../upgrade/change-version.ts';
 
 /** How Kubernetes runs on the nodes: as kubeadm installs it, or as one process on each. A back end chooses it once. */
 export interface ClusterMode extends ShutdownMode, VersionMode {
+  /** How many RSA keys a new control plane needs before it can start. */
+  readonly earlyKeyCount: number;
   readonly createBootstrap: BootstrapFactory;
   /** Throws if the nodes cannot move to this release while they are running. */
   requireLiveUpgrade(): void;

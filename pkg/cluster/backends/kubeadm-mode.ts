@@ -5,6 +5,7 @@ import type { ClusterMode } from './cluster-mode.ts';
 
 /** The control plane runs in static pods, and etcd stores the objects. */
 export const kubeadmMode: ClusterMode = {
+  earlyKeyCount: 14,
   createBootstrap: (options, booted) => new KubeadmBootstrap(options, booted),
   runningVersion: runningKubeadmVersion,
   startingVersion: ({ from }) => from,

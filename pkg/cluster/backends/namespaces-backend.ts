@@ -137,7 +137,9 @@ export class NamespacesBackend implements ClusterBackend {
       const disks = await step(() => provideDisks(cluster, context, request, () => this.#openSource(request)));
       const hasImages = disks.hasImages || request.hasImages === true;
       await step(() => finishInterruptedShutdown(cluster));
-      const { nodes, notReady } = await bringUp({ ...cluster, hasImages }, mode.createBootstrap, etcdRecovery);
+      // Nodes that have disks, such as restored ones, have their keys too.
+      const options = { ...cluster, hasImages, earlyKeyCount: driver.exists ? 0 : mode.earlyKeyCount };
+      const { nodes, notReady } = await bringUp(options, mode.createBootstrap, etcdRecovery);
       await step(() => removeSurplusWorkers(start, nodes));
       const versions = await step(() => versionsOfNodes(cluster, context, nodes));
       await step(() => finishStart(start, nodes));

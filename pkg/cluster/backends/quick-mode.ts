@@ -7,6 +7,7 @@ import type { ClusterMode } from './cluster-mode.ts';
 /** Each node runs one process, and that of the first node has the objects in its memory. */
 export function quickMode(driver: NamespaceDriver): ClusterMode {
   return {
+    earlyKeyCount: 0,
     createBootstrap: (options, booted) => new QuickBootstrap({ ...options, driver }, booted),
     objectsInMemory: {
       areLoaded: () => hasStateInMemory({ driver }),

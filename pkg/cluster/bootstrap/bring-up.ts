@@ -8,6 +8,7 @@ import { stepRunner } from '../host/step-runner.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { layoutOf } from '../state/layout.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
+import { withEarlyKeys } from './early-keys.ts';
 import { recoverEtcd } from './recover-etcd.ts';
 import { workloadsNotReady } from './wait-for-pods.ts';
 
@@ -18,6 +19,8 @@ export interface BringUpOptions extends DriverOptions {
   readonly clock: Clock;
   /** Uses the existing images without checking that they are up to date. */
   readonly hasImages?: boolean;
+  /** How many RSA keys the host may generate for kubeadm while the nodes boot. */
+  readonly earlyKeyCount?: number;
   /** Stops the cluster gracefully. The driver calls it if running nodes must restart. */
   readonly shutDown: () => Promise<void>;
 }
@@ -97,7 +100,7 @@ export async function bringUp(
   const { stateDirectory, signal, progress } = options;
   const step = stepRunner(stateDirectory, signal);
   const images = await step(() => ensureImages(options));
-  const booted = await step(() => bootNodes(options, images));
+  const booted = await step(() => withEarlyKeys(options, () => bootNodes(options, images)));
   if (etcdRecovery !== undefined) {
     const controlPlanes = booted.nodes.filter(isControlPlane);
     const report = await step(() => progress.phase('etcd (etcdutl recover)', () => recoverEtcd(controlPlanes)));

@@ -139,7 +139,7 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
 export async function runInit(invocation: Invocation): Promise<void> {
   const context = await initContext(invocation);
   printLine(`[init] Using Kubernetes version: ${context.settings.cluster.kubernetesVersion}`);
-  prepareControlPlaneKeys(context);
+  await prepareControlPlaneKeys(context);
   // A dry run prints objects and files in the order in which they are written.
   const run = context.dryRun ? runPhases : runPhasesOverlapping;
   try {

@@ -24,6 +24,8 @@ export const kubeadmPaths = {
   kubeletVersion: `/var/lib/kubelet/${emulatedVersionFile}`,
   /** Exists while the running kubelet may have outdated settings. */
   kubeletRestart: '/run/kubeadm/restart-kubelet',
+  /** Unused private keys from "coxswain create". /run is in memory, so no copy of the node has them. */
+  earlyKeys: '/run/kubeadm/early-keys.pem',
   etcdData: '/var/lib/etcd',
   /** Copies of the manifests and of the kubelet's configuration, without the user's edits. */
   generated: '/etc/kubernetes/generated',

@@ -37,7 +37,7 @@ import { beginKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { initChecks, isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
-import { prepareKeys } from '../pki/prepared-keys.ts';
+import { claimEarlyKeys, prepareKeys } from '../pki/prepared-keys.ts';
 import type { InitContext } from './init-context.ts';
 import { showJoinCommand } from './show-join-command.ts';
 
@@ -48,9 +48,10 @@ function certificateContext({ files, clock, printLine }: InitContext): Certifica
 }
 
 /** Starts generating the keys without which the control plane cannot start. */
-export function prepareControlPlaneKeys({ node, files }: InitContext): void {
+export async function prepareControlPlaneKeys({ node, files, dryRun }: InitContext): Promise<void> {
+  const earlyKeys = dryRun ? [] : await claimEarlyKeys(node.cluster, files);
   const missingKubeconfigs = kubeconfigRows.filter((row) => row.isForUser !== true && !files.exists(row.file));
-  prepareKeys(node.cluster, missingKeyCount(node.cluster, files) + missingKubeconfigs.length);
+  prepareKeys(node.cluster, missingKeyCount(node.cluster, files) + missingKubeconfigs.length, earlyKeys);
 }
 
 const preflight: InitPhase = {
