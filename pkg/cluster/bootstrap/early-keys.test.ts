@@ -18,11 +18,11 @@ test('generates the requested number of keys, and returns each only once', async
 test('does not wait for an unfinished key', async () => {
   const { calls, generate } = manualGenerator();
   const take = startEarlyKeys(5, generate, 2);
-  calls[0].finish('first');
+  calls[0]?.finish('first');
   await setImmediate();
   expect(take()).toBe('first');
-  expect(calls[1].signal.aborted).toBe(true);
-  calls[1].finish('late');
+  expect(calls[1]?.signal.aborted).toBe(true);
+  calls[1]?.finish('late');
   await setImmediate();
   expect(calls).toHaveLength(2);
 });
@@ -36,6 +36,6 @@ test('leaves one core to the boot', () => {
 test('returns no keys if OpenSSL cannot run', async () => {
   const generate = jest.fn(opensslKeyGenerator('/nonexistent'));
   const take = startEarlyKeys(5, generate, 2);
-  await expect(generate.mock.results[0].value).rejects.toThrow('cannot run');
+  await expect(generate.mock.results[0]?.value).rejects.toThrow('cannot run');
   expect(take()).toBe('');
 });
