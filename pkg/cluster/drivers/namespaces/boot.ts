@@ -271,7 +271,13 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   if (existsSync(`${sandboxRoot}/sys/class/net/${link}`))
     await runInSandbox(['ip', 'link', 'del', link]).catch(() => undefined);
   const peer = ['peer', 'name', 'eth0', 'netns', `${pid}`];
-  await runInSandbox(['ip', 'link', 'add', link, 'up', 'master', 'lab0', 'type', 'veth', ...peer]);
+  await runInSandbox(['ip', 'link', 'add', link, 'up', 'master', 'lab0', 'type', 'veth', ...peer]).catch(
+    async (err: unknown) => {
+      // If the node has already exited, its log has the cause.
+      await waitDuringBoot(boot, () => isRunning(pid, boot.proc) || undefined);
+      throw err;
+    },
+  );
   await waitDuringBoot(boot, () => existsSync(`${boot.proc}/${pid}/root/run/.ready`));
   // The node's mounts can bring unit files, so they are read through its root. No pod runs there yet.
   const root = new NodeRoot(`${boot.proc}/${pid}/root`, node.hostname);

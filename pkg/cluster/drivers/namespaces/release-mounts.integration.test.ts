@@ -18,7 +18,7 @@ const child = require('child_process').spawn('unshare', command, { stdio: ['pipe
 const isMounted = () => require('fs').readFileSync('/proc/' + child.pid + '/mountinfo', 'utf8').includes(disk);
 child.stdout.once('data', async () => {
   const before = isMounted();
-  await require(module).releaseHostMounts(root, child.pid, []);
+  await require(module).releaseHostMounts(root, child.pid, [root]);
   console.log(JSON.stringify([before, isMounted()]));
   child.stdin.end();
 });`;
@@ -33,3 +33,18 @@ test('a user without capabilities can release the mounts of a process in their u
   const output = await mustRun('setpriv', [...dropped, process.execPath, '--import=tsx', '-e', script, ...args]);
   expect(JSON.parse(output)).toEqual([true, false]);
 }, 300_000);
+
+const inOwnNamespace = `
+const [module, root, disk] = process.argv.slice(1);
+require('child_process').execFileSync('mount', ['-t', 'tmpfs', 'disk', disk]);
+require(module).releaseHostMounts(root, process.pid, [root]).then(() => {
+  process.stdout.write(require('fs').readFileSync('/proc/self/mountinfo'));
+});`;
+
+test("a process without its own mount namespace leaves the host's file systems mounted", async () => {
+  const disk = path.join(directory, 'host-disk');
+  mkdirSync(disk);
+  const args = [path.join(__dirname, 'release-mounts.ts'), path.join(directory, 'without-tools/lab'), disk];
+  const command = [process.execPath, '--import=tsx', '-e', inOwnNamespace, ...args];
+  expect(await mustRun('unshare', ['--map-root-user', '--mount', ...command])).toContain(disk);
+});

@@ -1,6 +1,7 @@
 import { existsSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { mountPoints, type MountPoint } from '../../host/mount-points.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import { Toolbox } from '../../host/toolbox.ts';
@@ -35,6 +36,8 @@ export function unneededMounts(mounts: readonly MountPoint[], needed: readonly s
 export async function releaseHostMounts(root: string, pid: number, needed: readonly string[]): Promise<void> {
   const points = unneededMounts(mountPoints(pid), needed);
   if (points.length === 0) return;
+  // Without a root filesystem, the toolbox creates no namespace, so these are the host's own mounts.
+  if (readlinkSync(`/proc/${pid}/ns/mnt`) === readlinkSync('/proc/self/ns/mnt')) return;
   // umount reads /proc/self, which exists only in the PID namespace of the process's /proc.
   const joinsPids = readlinkSync(`/proc/${pid}/ns/pid`) !== readlinkSync('/proc/self/ns/pid');
   const umount = ['/usr/bin/umount', '--lazy', '--no-canonicalize', ...points];
@@ -50,7 +53,8 @@ export async function releaseHostMounts(root: string, pid: number, needed: reado
 /** The host's paths that the sandbox needs, to boot nodes and to run the port forwarder. */
 export function sandboxNeeds(root: string): readonly string[] {
   const withTargets = (file: string): readonly string[] => (existsSync(file) ? [file, realpathSync(file)] : [file]);
-  const own = [root, binOf(path.dirname(root)), cacheOf(path.dirname(root))];
+  const cache = cacheOf(path.dirname(root));
+  const own = [root, binOf(path.dirname(root)), cache, currentRootfs(cache)];
   const shared = [...moduleMounts(), ...savedMounts(root)].flatMap(({ hostPath }) => withTargets(hostPath));
   return [...own.flatMap(withTargets), process.execPath, ...shared, ...shared.map((file) => path.join(hostRoot, file))];
 }
