@@ -21,8 +21,11 @@ const configMaps = '/api/v1/namespaces/default/configmaps';
  * the same moment.
  */
 const residentMaxMb = 800;
-/** Maximum additional memory for ten thousand idle connections. */
-const idleConnectionsMaxMb = 200;
+/**
+ * Maximum additional memory for ten thousand idle connections. It is 40 MB more than an empty TLS server needs, both in
+ * Node.js 20, which has OpenSSL 3.0, and in later versions.
+ */
+const idleConnectionsMaxMb = process.versions.openssl.startsWith('3.0.') ? 200 : 265;
 
 let access: Access;
 let controlPlane: ControlPlane;
