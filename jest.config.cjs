@@ -105,6 +105,11 @@ const named = serial.filter(({ displayName: name }) => {
   return isNamed || selectedAs(name) !== undefined || args.some((arg) => pattern.test(arg));
 });
 
+// These run the kubectl on the PATH. Debian 12 has version 1.20, so the pinned one of "make deps" comes first.
+if (named.some(({ displayName }) => displayName === 'cluster' || displayName === 'e2e')) {
+  process.env.PATH = `${__dirname}/.cache/clients:${process.env.PATH}`;
+}
+
 module.exports = {
   projects: [...parallel, ...named].map((each) => ({
     ...each,

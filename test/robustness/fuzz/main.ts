@@ -26,7 +26,7 @@ async function runTarget(assignment: Omit<Assignment, 'shared'>): Promise<{ inpu
   const findings: Finding[] = [];
   const worker = new Worker(workerFile, {
     workerData: { ...assignment, shared: current.shared },
-    // Loading the source map would take longer than most targets do.
+    // Loading the source map would add about a second to each target.
     execArgv: assignment.replay === undefined ? [] : ['--enable-source-maps'],
     resourceLimits: { maxOldGenerationSizeMb: heapMb, stackSizeMb: 1 },
   });
