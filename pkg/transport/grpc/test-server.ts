@@ -20,7 +20,12 @@ export function framed(message: string | Buffer): Buffer {
 /** For tests: a server on a loopback port, with Node's HTTP/2 client and with raw sockets for malformed input. */
 export class TestServer {
   readonly grpc: GrpcServer;
-  readonly #net = createServer((socket) => this.grpc.serve(socket));
+  /** The server's end of the newest connection. */
+  lastAccepted: Socket | undefined;
+  readonly #net = createServer((socket) => {
+    this.lastAccepted = socket;
+    this.grpc.serve(socket);
+  });
   readonly #clients = new Set<{ destroy(): void }>();
   constructor(options: Partial<GrpcServerOptions> = {}) {
     this.grpc = new GrpcServer({

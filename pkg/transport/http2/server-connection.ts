@@ -57,6 +57,8 @@ export interface Http2Options {
   readonly closed: () => void;
 }
 
+const settled = Promise.resolve();
+
 /**
  * The server's side of one HTTP/2 connection (RFC 9113). Owns the socket. A protocol violation closes this connection
  * and affects no other.
@@ -198,14 +200,21 @@ export class ServerConnection implements StreamOwner, Holder {
 
   // --- sending
 
+  /**
+   * Lets pending promises settle first. The response to a change then shares one write with its watch event, and the
+   * client wakes up only once.
+   */
   #flushLater(): void {
     if (this.#flushing || this.#closed) return;
     this.#flushing = true;
+    void settled.then(this.#flushAfterPromises);
+  }
+  readonly #flushAfterPromises = (): void => {
     process.nextTick(() => {
       this.#flushing = false;
       this.#flush();
     });
-  }
+  };
   #control(write: (out: FrameWriter) => void): void {
     this.#controls.push(write);
     this.#flushLater();

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { must } from '../../base/assert.ts';
 import type { ServerCall } from '../grpc/server-call.ts';
 import { callServer, framed, TestServer } from '../grpc/test-server.ts';
 import { defaults } from './frames.ts';
@@ -36,6 +37,32 @@ test.each([
       }),
     );
     expect(completedBytes).toEqual([framed('x').length, framed(large).length, framed(large).length]);
+  } finally {
+    await server.stop();
+  }
+});
+
+test('a response that waits only for promises shares its write with an earlier one', async () => {
+  const server = new TestServer();
+  let waitingCall: ServerCall | undefined;
+  let write: jest.SpyInstance | undefined;
+  const finishBoth = async (call: ServerCall) => {
+    write = jest.spyOn(must(server.lastAccepted, 'a connection'), 'write');
+    waitingCall?.finish(Buffer.from('the event'));
+    for (let count = 0; count < 3; count++) await Promise.resolve();
+    call.finish(Buffer.from('the response'));
+  };
+  await server.start({
+    '/x.Y/watch': (call) => {
+      waitingCall = call;
+      return { message: () => undefined };
+    },
+    '/x.Y/put': (call) => ({ message: () => void setImmediate(() => void finishBoth(call)) }),
+  });
+  try {
+    const client = server.client();
+    await Promise.all(['watch', 'put'].map((method) => callServer(client, `/x.Y/${method}`, [framed('x')])));
+    expect(String(write?.mock.calls[0][0])).toMatch(/the event.*the response/s);
   } finally {
     await server.stop();
   }
