@@ -34,6 +34,17 @@ export async function syncDirectory(directory: string): Promise<void> {
   }
 }
 
+async function createTemporary(temporary: string, mode: number | undefined): Promise<FileHandle> {
+  try {
+    return await open(temporary, 'wx', mode);
+  } catch (error) {
+    if (errorCode(error) !== 'EEXIST') throw error;
+    // An earlier process with the same pid has left this name.
+    await rm(temporary, { force: true });
+    return open(temporary, 'wx', mode);
+  }
+}
+
 /**
  * Replaces `file` by write, sync, rename and directory sync: after a crash or a power loss it has either its old or its
  * new content. A failure leaves no temporary file. A symbolic link at `file` is replaced, not followed. The directory
@@ -46,9 +57,7 @@ export async function replaceFile(
 ): Promise<void> {
   const temporary = temporaryName(file);
   try {
-    // An earlier process with the same pid can have left this name.
-    await rm(temporary, { force: true });
-    const handle = await open(temporary, 'wx', mode);
+    const handle = await createTemporary(temporary, mode);
     try {
       if (mode !== undefined) await handle.chmod(mode);
       await (typeof content === 'function' ? content(handle) : handle.writeFile(content));

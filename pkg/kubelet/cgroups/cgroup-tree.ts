@@ -441,6 +441,8 @@ function collectProcesses(directory: string, found: Set<number>): void {
 }
 
 async function removeTree(directory: string): Promise<boolean> {
+  // A pod's cgroup is looked for in every QoS class, and a failed call costs much more than this check.
+  if (!existsSync(directory)) return true;
   const removeIfUnused = (): Promise<boolean> => rmdir(directory).then(() => true, isNotFound);
   // The runtime has usually removed the children.
   if (await removeIfUnused()) return true;

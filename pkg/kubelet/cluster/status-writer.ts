@@ -34,6 +34,19 @@ const awayRetryMs = 1000;
  * write would delay the one that clients wait for.
  */
 const startingMs = 200;
+/**
+ * How long the exit of a deleted pod's last container waits for the final status, which follows when the sandbox has
+ * stopped. Upstream writes only that status, however long it takes.
+ */
+const endingMs = 1000;
+
+/** Returns how long a status can wait, because the next one is about to replace it. */
+function batchingMs(pod: Pod, { phase, containerStatuses = [], initContainerStatuses = [] }: PodStatus): number {
+  if (phase === 'Pending') return startingMs;
+  if (phase !== 'Running' || pod.metadata.deletionTimestamp === undefined) return 0;
+  const haveExited = [...initContainerStatuses, ...containerStatuses].every(({ state }) => state?.terminated);
+  return haveExited ? endingMs : 0;
+}
 
 /** An informer that is further behind only causes a conflict. */
 const replacedMax = 8;
@@ -140,23 +153,23 @@ export class StatusWriter implements Runnable {
     const before = this.#latest.get(uid);
     // It is written or queued already, and must not shorten the back-off after a failed write.
     if (before !== undefined && sameJson(before.status, status)) return;
-    const isStarting = status.phase === 'Pending' && before?.status.phase === 'Pending';
+    const delayMs = status.phase === before?.status.phase ? batchingMs(pod, status) : 0;
     const seenMs = before?.seenMs ?? this.#clock.monotonicMs();
     countEnded(before?.status ?? pod.status, status);
     if (before?.status.phase === 'Pending' && status.phase === 'Running')
       podStart.observeMs(this.#clock.monotonicMs() - seenMs);
     this.#latest.set(uid, { pod, status, seenMs });
-    if (this.#client !== undefined) this.#queue.addAfter(uid, isStarting ? startingMs : 0);
+    if (this.#client !== undefined) this.#queue.addAfter(uid, delayMs);
   }
   get(uid: string): PodStatus | undefined {
     return this.#latest.get(uid)?.status;
   }
   /** Call when the pod in the API appeared or changed: its status may have been overwritten. */
   recheck(uid: string): void {
-    const status = this.#latest.get(uid)?.status;
+    const latest = this.#latest.get(uid);
+    if (latest === undefined || this.#client === undefined) return;
     // The event may only report our own last write, which must not end the batching.
-    if (status !== undefined && this.#client !== undefined)
-      this.#queue.addAfter(uid, status.phase === 'Pending' ? startingMs : 0);
+    this.#queue.addAfter(uid, batchingMs(latest.pod, latest.status));
   }
   /** Call when the pod was deleted or cleared. If it returns with its UID, it must not get the status of its end. */
   abandon(uid: string): void {

@@ -43,6 +43,10 @@ function run(...names: readonly string[]): void {
       resourceClaims: [{ name: 'gpu', resourceClaimName: 'shared' }],
       containers: [{ name, image: 'busybox:1', resources: { claims: [{ name: 'gpu', request: 'r' }] } }],
     } as Partial<Pod['spec']>);
+  reserveClaim(names);
+}
+
+function reserveClaim(names: readonly string[]): void {
   const results = ['r', 's'].map((request, i) => ({
     request,
     driver: driverName,
@@ -135,10 +139,12 @@ test('a new claim waits for one of the same name whose pod was deleted by force'
 test('a container gets devices that it requested as an extended resource', async () => {
   await driver();
   const resources = { requests: { 'gpu.com/card': '1' }, limits: { 'gpu.com/card': '1' } };
-  run('p');
+  rig.run('p', { nodeName: undefined, containers: [{ name: 'p', image: 'busybox:1', resources }] });
+  reserveClaim(['p']);
+  // The scheduler has written this status by the time that it binds the pod.
   rig.server.change(pods, 'default/p', (pod) => ({
     ...pod,
-    spec: { ...pod.spec, resourceClaims: undefined, containers: [{ name: 'p', image: 'busybox:1', resources }] },
+    spec: { ...pod.spec, nodeName: 'w1' },
     status: {
       ...pod.status,
       extendedResourceClaimStatus: {

@@ -21,10 +21,12 @@ export async function linkLog(
   container: string,
   { id, file }: { readonly id: string; readonly file: string },
 ): Promise<void> {
-  await mkdir(directory, { recursive: true });
   const link = path.join(directory, logLinkName(pod, container, id));
-  await rm(link, { force: true });
-  await symlink(file, link);
+  await symlink(file, link).catch(async () => {
+    await mkdir(directory, { recursive: true });
+    await rm(link, { force: true });
+    await symlink(file, link);
+  });
 }
 
 /** Creates links that are missing because the kubelet was killed right after starting a container. */

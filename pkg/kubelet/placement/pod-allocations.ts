@@ -8,6 +8,7 @@ import type { Pod, PodCondition, ResourceRequirements } from '../../generated/ty
 import { formatTime } from '../../api/meta/time.ts';
 import { containerResizes } from '../pod/container-resize.ts';
 import {
+  hasNoAmounts,
   type PodAmounts,
   podAmountsOf,
   type PodRecord,
@@ -303,6 +304,8 @@ export class PodAllocations {
     const entry = this.#entries.get(uid);
     if (entry?.unsaved !== true) return;
     entry.unsaved = false;
+    // After a restart, `grant` derives the same record from the spec.
+    if (hasNoAmounts(entry.record.granted)) return;
     const file = path.join(this.#deps.podDir(uid), recordFile);
     try {
       await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });

@@ -77,6 +77,11 @@ export function sameResources(
   return sameList(left?.requests, right?.requests) && sameList(left?.limits, right?.limits);
 }
 
+/** Whether the pod has no requests, limits or volume sizes. No resize can give it any, because its QoS class is fixed. */
+export function hasNoAmounts({ pod, containers, volumes }: PodAmounts): boolean {
+  return volumes === undefined && [pod, ...Object.values(containers)].every((each) => sameResources(each, undefined));
+}
+
 /** Returns the names of the volumes whose limits differ. Unknown limits do not differ. */
 export function resizedVolumes({ volumes: left }: PodAmounts, { volumes: right }: PodAmounts): readonly string[] {
   if (left === undefined || right === undefined) return [];

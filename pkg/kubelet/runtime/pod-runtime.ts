@@ -91,6 +91,8 @@ export class PodRuntime {
   readonly #startRetries = new Map<string, Map<string, RetrySchedule>>();
   /** By pod UID. */
   readonly #resizeRetries = new Map<string, RetrySchedule>();
+  /** The ID of the last sandbox that `stop` has stopped, by pod UID, until `remove` is called. */
+  readonly #stoppedSandboxes = new Map<string, string>();
   constructor(deps: PodRuntimeDeps) {
     this.#deps = deps;
     this.#backoff = new CrashBackoff({ maxMs: deps.restartDelayMsMax, fastTimers: deps.fastTimers });
@@ -248,7 +250,10 @@ export class PodRuntime {
     await Promise.all(
       state.sandboxes
         .filter(({ state: sandbox }) => sandbox === 'SANDBOX_READY')
-        .map(async ({ id }) => this.#deps.gate.run(pod, async () => this.#deps.cri.stopPodSandbox(id))),
+        .map(async ({ id }) => {
+          await this.#deps.gate.run(pod, async () => this.#deps.cri.stopPodSandbox(id));
+          this.#stoppedSandboxes.set(uid, id);
+        }),
     );
     await this.#releaseNetwork(pod, state);
   }
@@ -256,11 +261,14 @@ export class PodRuntime {
   /** Removes containers, sandboxes and logs of a terminated pod. */
   async remove(state: PodRuntimeState, logDir: string | undefined): Promise<void> {
     const { cri, gate } = this.#deps;
+    const stoppedId = this.#stoppedSandboxes.get(state.uid);
+    this.#stoppedSandboxes.delete(state.uid);
     await Promise.all(state.containers.map(async ({ id }) => gate.run(undefined, async () => cri.removeContainer(id))));
     await Promise.all(
       state.sandboxes.map(async ({ id }) =>
         gate.run(undefined, async () => {
-          await cri.stopPodSandbox(id);
+          // Each stop runs all CNI plugins again.
+          if (id !== stoppedId) await cri.stopPodSandbox(id);
           await cri.removePodSandbox(id);
         }),
       ),

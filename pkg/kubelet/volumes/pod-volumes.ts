@@ -112,7 +112,7 @@ export class PodVolumes implements Runnable {
     const ready = this.#ready.get(uid) ?? new Map<string, string>();
     this.#ready.set(uid, ready);
     const directory = this.podDir(uid);
-    await mkdir(path.join(directory, 'volumes'), { recursive: true, mode: 0o750 });
+    if (ready.size === 0) await mkdir(path.join(directory, 'volumes'), { recursive: true, mode: 0o750 });
     const areOld = ready.size === 0 && (await isOlderThanMarks(directory));
     const problems = await this.#forEachVolume(
       pod,
