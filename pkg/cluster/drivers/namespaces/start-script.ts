@@ -18,7 +18,7 @@ export function startScript(bin: string, name: string, bundles = bin): string {
       : ['', ''];
   // A drop-in of services.ts sets this variable.
   const nodeFlags = name === 'kubelet' ? ' $KUBELET_ROOTLESS_ARGS' : '';
-  const youngMb = name === 'coxswain' ? '$young' : '1';
+  const youngMb = { coxswain: '$young', kubelet: '4' }[name] ?? '1';
   const prepare =
     name === 'coxswain' ? 'young=1; [ "$1" != single-node ] || young=8' : `set -- ${name} "$@"${nodeFlags}`;
   const usesServices = name === 'kubeadm' || serviceCommands.includes(name);
