@@ -11,7 +11,8 @@
 # types docker and testcontainers need root.
 #
 # Since 2.3.0, RELEASE also builds an image, except with docker. This checkout builds on that image before and after the
-# upgrade. Both download their builder from Debian.
+# upgrade. Both download their builder from Debian. Since 2.4.0, RELEASE also takes a checkpoint and, except with
+# docker, creates a fork.
 set -euo pipefail
 release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
 [ ! -d "$release" ] || release=$(readlink -f "$release")
@@ -125,6 +126,24 @@ check_rollback() {
   [[ $(cx kubectl get configmaps) != *after-checkpoint* ]] || fail 'the rollback has kept a ConfigMap'
 }
 
+has_fork() { has_checkpoints && can_build; }
+
+# In 2.4.0, a fork used the build engine of its source.
+check_fork() {
+  (
+    export COXSWAIN_CLUSTER=copy
+    build_image forked built:released
+    check_built_images m-k8s released forked
+    if [ "$type" = default ]; then cx upgrade; fi
+    check_data 'in the fork'
+    cx delete
+  )
+  local images
+  images=$(cx image list)
+  [[ $images = *released* ]] || fail 'the source has lost its image'
+  [[ $images != *forked* ]] || fail 'the source has the image of its fork'
+}
+
 containers() { cx kubectl -n sample get pods -o 'jsonpath={..containerID}'; }
 plugins() { cx shell "$1" -- ls /opt/cni/bin; }
 
@@ -143,8 +162,10 @@ check_cluster() {
   load_image before:1
   build_image released busybox
   if has_checkpoints; then cx checkpoint; fi
+  if has_fork; then cx fork default copy; fi
 
   install_package .
+  if has_fork; then check_fork; fi
   if has_checkpoints; then check_rollback; fi
   load_image after:1
   build_image installed built:released
