@@ -138,6 +138,7 @@ check_fork() {
     check_data 'in the fork'
     cx delete
   )
+  cx kubectl config use-context coxswain-default
   local images
   images=$(cx image list)
   [[ $images = *released* ]] || fail 'the source has lost its image'
