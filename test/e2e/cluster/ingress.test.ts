@@ -213,10 +213,11 @@ describe('ingress and gateway', () => {
     const rollout = sendRequests(address);
     await kubectl('rollout', 'restart', 'deployment/backend', '-n', namespace);
     await kubectl('rollout', 'status', 'deployment/backend', '-n', namespace, '--timeout=120s');
-    await kubectl('scale', 'deployment/backend', '-n', namespace, '--replicas=4');
-    await readyPods('app=backend', 4, namespace);
-    await kubectl('scale', 'deployment/backend', '-n', namespace, '--replicas=1');
-    await readyPods('app=backend', 1, namespace);
+    // The pods have no preStop hook. If several stopped at once, every retry of a request could reach one of them.
+    for (const replicas of [4, 3, 2, 1]) {
+      await kubectl('scale', 'deployment/backend', '-n', namespace, `--replicas=${replicas}`);
+      await readyPods('app=backend', replicas, namespace);
+    }
     const replaced = await rollout.stop();
 
     const [edge] = await pods('k8s-app=ingress', 'kube-system');
