@@ -147,17 +147,10 @@ describe.each([
   });
 });
 
-test.each([
-  ['quick-cluster-1.35.tar', 'checkpoint-quick', ['m-k8s']],
-  ['cluster.tar', 'checkpoint', ['m-k8s', 'w1-k8s']],
-])('a checkpoint of release 1159e398 rolls back the cluster of %s', async (file, prefix, nodes) => {
-  const directory = '$SAMPLES/../1159e398';
-  await run(`coxswain create --from "${directory}/${file}"`);
-  // A saved cluster has no checkpoints.
+/** A saved cluster has no checkpoints, so this copies the sample's checkpoint to the nodes first. */
+async function expectRollbackToSample(archivePrefix: string, nodes: readonly string[]): Promise<void> {
   for (const node of nodes) {
-    await run(
-      `coxswain shell ${node} -- tar -C /var/lib --numeric-owner -xzf - < "${directory}/${prefix}-${node}.tgz"`,
-    );
+    await run(`coxswain shell ${node} -- tar -C /var/lib --numeric-owner -xzf - < "${archivePrefix}-${node}.tgz"`);
   }
   await run('coxswain rollback --to=sample');
   const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
@@ -165,6 +158,30 @@ test.each([
     'written before the checkpoint\n1000:2000 640\n',
   );
   expect(await run('coxswain kubectl -n sample get configmaps')).not.toContain('after-checkpoint');
+}
+
+test.each([
+  ['quick-cluster-1.35.tar', 'checkpoint-quick', ['m-k8s']],
+  ['cluster.tar', 'checkpoint', ['m-k8s', 'w1-k8s']],
+])('a checkpoint of release 1159e398 rolls back the cluster of %s', async (file, prefix, nodes) => {
+  const directory = '$SAMPLES/../1159e398';
+  await run(`coxswain create --from "${directory}/${file}"`);
+  await expectRollbackToSample(`${directory}/${prefix}`, nodes);
+});
+
+test.each([
+  ['quick-cluster.tar', 'checkpoint-quick'],
+  ['cluster.tar', 'checkpoint'],
+])('%s of format 6 keeps its fast timers, and its checkpoint of format 2 restarts pods', async (file, prefix) => {
+  const directory = '$SAMPLES/../b607fe81';
+  await run(`coxswain create --from "${directory}/${file}"`);
+  expect(await run('coxswain status')).toMatch(/fast timers/i);
+  await expectSavedNote();
+  await expectRollbackToSample(`${directory}/${prefix}`, ['m-k8s']);
+
+  // A rollback to a checkpoint of format 1 may keep this container.
+  await run('coxswain kubectl -n sample exec deploy/web -- touch /marker; coxswain rollback --to=sample');
+  expect(await run('coxswain kubectl -n sample exec deploy/web -- ls /')).not.toContain('marker');
 });
 
 describe.each(['e91122d6', 'dfcad222', 'b3a5255f', '1159e398'])('the settings of release %s', (release) => {

@@ -18,6 +18,8 @@ test.each([
   ['2211768a/cluster.tar', 2],
   ['b3a5255f/cluster.tar', 2],
   ['1159e398/cluster.tar', 2],
+  ['b607fe81/cluster.tar', 1],
+  ['b607fe81/quick-cluster.tar', 1],
 ])('a control plane starts with the objects of %s', async (name, nodes) => {
   const { snapshot } = await openState(released(name), Date.now());
   const controlPlane = await startControlPlane({ from: snapshot, controllers: [], scheduler: false });
