@@ -1,5 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { sleep } from '../base/clock.ts';
 import { pods } from '../client/resources.ts';
 import { savedAtFile } from './contracts/restored-node.ts';
 import type { ContainerStatus, Pod } from '../generated/types/core-v1.ts';
@@ -81,6 +82,28 @@ test('a sandbox whose pause process has died is stopped before its successor sta
   rig.runtime.loseSandboxes({ areProcessesLeft: true });
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 1);
   expect(stop.mock.calls).toEqual([[old?.id]]);
+});
+
+test('a pod is not ready at its new address while the runtime lists a stopped container as running', async () => {
+  await run({});
+  await rig.until('it is ready', () => rig.isReady('p'));
+  jest.spyOn(rig.runtime, 'stopContainer').mockResolvedValue();
+  jest.spyOn(rig.runtime, 'stopPodSandbox').mockResolvedValue();
+  const createContainer = rig.runtime.createContainer.bind(rig.runtime);
+  jest.spyOn(rig.runtime, 'createContainer').mockImplementationOnce(async (...args) => {
+    await sleep(rig.clock, 10_000);
+    rig.runtime.exit('p', 137);
+    return createContainer(...args);
+  });
+
+  rig.runtime.loseSandboxes({ areProcessesLeft: true });
+  await rig.until('it has another address', () => rig.pod('p')?.status.podIP === '172.16.0.3');
+  const oldContainer = statusOf('p');
+  const wasPodReady = rig.isReady('p');
+  await rig.until('it is ready again', () => statusOf('p')?.restartCount === 1 && rig.isReady('p'));
+
+  expect(oldContainer).toMatchObject({ restartCount: 0, ready: false });
+  expect(wasPodReady).toBe(false);
 });
 
 test.each([

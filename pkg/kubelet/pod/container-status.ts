@@ -5,7 +5,7 @@ import type { ContainerUser } from '../../cri/client/messages.ts';
 import { shouldRestart } from './actions.ts';
 import { amountsOfContainer, type PodAmounts } from './allocated-resources.ts';
 import { containerResourceStatus } from './resource-status.ts';
-import { hasMainContainer, type PodRuntimeState, type RuntimeContainer } from './runtime-state.ts';
+import { hasMainContainer, type PodRuntimeState, readySandbox, type RuntimeContainer } from './runtime-state.ts';
 import { lostEnd, unknownEnd } from './terminated-statuses.ts';
 
 /** The reason why a container is not running, as shown by `kubectl get pods`. */
@@ -63,7 +63,7 @@ export function apiContainerStatus(inputs: ContainerStatusInputs, subject: Statu
   const ready =
     kind === 'init' && !isSidecar(container)
       ? states.state.terminated?.exitCode === 0
-      : kind !== 'ephemeral' && started && inputs.ready(last.id);
+      : kind !== 'ephemeral' && started && inputs.ready(last.id) && !hasNewerSandbox(inputs.state, last);
   const stopSignal = last?.state === 'CONTAINER_RUNNING' ? container.lifecycle?.stopSignal : undefined;
   // A terminated container keeps its image, id and user when the runtime has removed it.
   const isKept = last === undefined && previous?.state?.terminated !== undefined && states.state === previous.state;
@@ -81,6 +81,15 @@ export function apiContainerStatus(inputs: ContainerStatusInputs, subject: Statu
     ...containerResourceStatus(container, last, amountsOfContainer(inputs.held, container.name)),
     ...mountFields(container),
   };
+}
+
+/**
+ * Whether the pod's address belongs to another sandbox than the container's. containerd can list a container as running
+ * after a call to stop it has returned, until it has cleaned up after the process.
+ */
+function hasNewerSandbox(state: PodRuntimeState, container: RuntimeContainer): boolean {
+  const sandbox = readySandbox(state);
+  return sandbox !== undefined && sandbox.id !== container.sandboxId;
 }
 
 /** Returns the status of a container that has yet to be created, and that will have the same restart count. */
