@@ -26,7 +26,9 @@ test('a node does not inherit the environment of the user who started it', async
   expect(variables.filter((line) => line === 'HOME=/var/lib/root')).toHaveLength(2);
   const known =
     /^(PATH|HOME|KUBECONFIG|TERM|TZ|LANG|LC_\w+|PWD|OLDPWD|SHLVL|_|COXSWAIN_\w+|KUBELET_\w+_ARGS|MALLOC_(ARENA_MAX|(TRIM|MMAP)_THRESHOLD_))=|^$/;
-  expect(variables.filter((line) => !known.test(line))).toEqual([]);
+  // As systemd does, the supervisor gives each start of a service an ID.
+  const invocationId = await shell('w1-k8s', 'cat /run/services/kubelet/invocation');
+  expect(variables.filter((line) => !known.test(line))).toEqual([`INVOCATION_ID=${invocationId.trim()}`]);
 });
 
 test('a stopped kubelet makes the node NotReady, systemctl and journalctl show why, and starting it fixes the node', async () => {
