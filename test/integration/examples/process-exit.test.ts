@@ -66,9 +66,11 @@ async function runJest(file: string, onText: (text: string, interrupt: () => voi
   return { code, text };
 }
 
+const libraryFiles = ['.release', 'load.cjs', 'library.cjs', 'library.cjs.map', 'library.cache', 'library.br'];
+
 const filesLeft = (): readonly string[] => [
   ...readdirSync(temporary),
-  ...readdirSync(library).filter((name) => !/^(?:load\.cjs|library\.(?:cjs|cjs\.map|cache|br))$/.test(name)),
+  ...readdirSync(library).filter((name) => !libraryFiles.includes(name)),
 ];
 
 test.each(Object.entries(bodies))('a test that %s leaves no process or file behind', async (name, body) => {
