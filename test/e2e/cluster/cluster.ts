@@ -109,6 +109,7 @@ export interface PodRow {
       readonly containerID?: string;
       readonly ready: boolean;
       readonly state?: { readonly waiting?: { readonly reason: string } };
+      readonly lastState?: { readonly terminated?: { readonly reason: string } };
     }[];
   };
 }
