@@ -21,11 +21,14 @@ async function run(commands: string): Promise<string> {
 const nodeSettings = (): Promise<string> =>
   run('coxswain kubectl get nodes -o jsonpath="{..nodeInfo.kubeletVersion} {..capacity.pods}"');
 
+/** Returns the text, the owner and the mode of the file in the sample's volume. */
+function readNote(): Promise<string> {
+  const commands = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
+  return run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${commands}'`);
+}
+
 async function expectSavedNote(): Promise<void> {
-  const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
-  expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toMatch(
-    /^written before the save\s*1000:2000 640\n$/,
-  );
+  expect(await readNote()).toMatch(/^written before the save\s*1000:2000 640\n$/);
 }
 
 afterEach(() => run('coxswain delete --all'));
@@ -153,11 +156,17 @@ async function expectRollbackToSample(archivePrefix: string, nodes: readonly str
     await run(`coxswain shell ${node} -- tar -C /var/lib --numeric-owner -xzf - < "${archivePrefix}-${node}.tgz"`);
   }
   await run('coxswain rollback --to=sample');
-  const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
-  expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toBe(
-    'written before the checkpoint\n1000:2000 640\n',
-  );
+  expect(await readNote()).toBe('written before the checkpoint\n1000:2000 640\n');
   expect(await run('coxswain kubectl -n sample get configmaps')).not.toContain('after-checkpoint');
+}
+
+/** Rolls back once more, which replaces the sample's container. Only with `--restart-pods` does its sandbox stay. */
+async function rollbackKeepsSandbox(): Promise<boolean> {
+  const podIp = (): Promise<string> => run('coxswain kubectl -n sample get pods -l app=web -o jsonpath={..podIP}');
+  const before = await podIp();
+  await run('coxswain kubectl -n sample exec deploy/web -- touch /marker; coxswain rollback --to=sample');
+  expect(await run('coxswain kubectl -n sample exec deploy/web -- ls /')).not.toContain('marker');
+  return (await podIp()) === before;
 }
 
 test.each([
@@ -167,6 +176,7 @@ test.each([
   const directory = '$SAMPLES/../1159e398';
   await run(`coxswain create --from "${directory}/${file}"`);
   await expectRollbackToSample(`${directory}/${prefix}`, nodes);
+  expect(await rollbackKeepsSandbox()).toBe(false);
 });
 
 test.each([
@@ -178,10 +188,7 @@ test.each([
   expect(await run('coxswain status')).toMatch(/fast timers/i);
   await expectSavedNote();
   await expectRollbackToSample(`${directory}/${prefix}`, ['m-k8s']);
-
-  // A rollback to a checkpoint of format 1 may keep this container.
-  await run('coxswain kubectl -n sample exec deploy/web -- touch /marker; coxswain rollback --to=sample');
-  expect(await run('coxswain kubectl -n sample exec deploy/web -- ls /')).not.toContain('marker');
+  expect(await rollbackKeepsSandbox()).toBe(true);
 });
 
 describe.each(['e91122d6', 'dfcad222', 'b3a5255f', '1159e398'])('the settings of release %s', (release) => {
