@@ -20,6 +20,8 @@ else
   npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
   test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
   node --import tsx -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
+  # The tests of test/integration/clients skip each client that is missing.
+  node -e "require('./test/integration/clients/fetch-clients.cjs')()"
   # Tests have a temporary HOME, so Go needs the paths of its caches.
   if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
   # local-image.ts reads a package of this build.
