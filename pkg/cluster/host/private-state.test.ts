@@ -1,5 +1,6 @@
 import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { rootUser, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { protectStateDirectory, protectUserCache } from './private-state.ts';
@@ -38,6 +39,18 @@ test("a directory with the user's files keeps its mode", () => {
   expect(modesAfterProtection(withNotes)).toMatchObject({ '.': '755', lab: '700', cache: '700' });
   const withOwnCache = openDirectory([...clusterFiles.slice(0, -1), 'cache/page.html']);
   expect(modesAfterProtection(withOwnCache)).toMatchObject({ '.': '755', lab: '700', cache: '755' });
+});
+
+test("any failed I/O call is reported, and leaves the mode of a directory with the user's files", async () => {
+  let failedCall = 0;
+  for (; ; failedCall++) {
+    const directory = openDirectory([...clusterFiles, 'notes.txt']);
+    const run = new FaultyRun(directory, { failedCall });
+    const error = await run.live(async () => protectStateDirectory(directory)).catch((thrown) => thrown);
+    if (run.failure === undefined) break;
+    expect([run.failure, error?.code, mode(directory)]).toEqual([run.failure, 'EIO', '755']);
+  }
+  expect(failedCall).toBeGreaterThan(0);
 });
 
 testWith(rootUser)('the user who ran sudo reaches the kubeconfig, but not the disks', () => {

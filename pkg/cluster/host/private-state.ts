@@ -3,7 +3,7 @@
  * setuid programs, so only a closed directory above them protects anything. Nodes mount what is below that directory,
  * so their users are not affected.
  */
-import { chmodSync, statSync } from 'node:fs';
+import { chmodSync, readdirSync, statSync } from 'node:fs';
 import { attempt } from '../../base/errors.ts';
 import { isAtOrBelow } from '../config/cluster-settings.ts';
 import {
@@ -16,14 +16,25 @@ import {
 } from '../state/layout.ts';
 import { cacheDirectory, type Environment } from './host-user.ts';
 import { packageDirectory } from './package-directory.ts';
-import { listDirectory } from './proc.ts';
 
 const stickyBit = 0o1000;
 const groupAndOthers = 0o077;
 
+/**
+ * Returns undefined if the entry is missing, or if this user may not read it. Any other error is thrown, because the
+ * entry would otherwise stay open while the command succeeds.
+ */
+function readIfReachable<T>(read: () => T): T | undefined {
+  return attempt(read, 'ENOENT', 'ENOTDIR', 'ELOOP', 'EACCES', 'EPERM');
+}
+
+function entriesOf(directory: string): readonly string[] {
+  return readIfReachable(() => readdirSync(directory)) ?? [];
+}
+
 /** Leaves alone what is missing, is read-only, belongs to another user, or is meant to be shared, as /tmp is. */
 function changeMode(entry: string, change: (mode: number) => number): void {
-  const stats = attempt(() => statSync(entry));
+  const stats = readIfReachable(() => statSync(entry));
   if (stats === undefined || stats.uid !== process.getuid?.() || (stats.mode & stickyBit) !== 0) return;
   const mode = stats.mode & 0o7777;
   if (change(mode) !== mode)
@@ -41,7 +52,7 @@ export function protectUserCache(env: Environment): void {
 
 /** Whether other users must reach the kubeconfig, as after `sudo make up`, or the programs in `bin`. */
 function needsPassage(stateDirectory: string): boolean {
-  const kubeconfig = attempt(() => statSync(kubeconfigOf(stateDirectory)));
+  const kubeconfig = readIfReachable(() => statSync(kubeconfigOf(stateDirectory)));
   const isShared =
     kubeconfig !== undefined && (kubeconfig.uid !== process.getuid?.() || (kubeconfig.mode & 0o044) !== 0);
   // Nodes mount a whole clone, so the path of `bin` leads through its state directory.
@@ -50,10 +61,10 @@ function needsPassage(stateDirectory: string): boolean {
 
 /** Closes a state directory. One that also has the user's files keeps its mode, and only the cluster's are closed. */
 export function protectStateDirectory(stateDirectory: string): void {
-  const userEntries = new Set(listDirectory(stateDirectory).filter((name) => !isStateEntry(name)));
+  const userEntries = new Set(entriesOf(stateDirectory).filter((name) => !isStateEntry(name)));
   for (const [name, { path: subdirectory, markers }] of Object.entries(ownedDirectories)) {
     const directory = subdirectory.pathIn(stateDirectory);
-    if (!listDirectory(directory).some((entry) => isDeclared(markers, entry))) continue;
+    if (!entriesOf(directory).some((entry) => isDeclared(markers, entry))) continue;
     userEntries.delete(subdirectory.name);
     if (name !== 'bin') makePrivate(directory);
   }
