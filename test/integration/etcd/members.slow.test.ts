@@ -178,7 +178,7 @@ describe('flags that the data directory contradicts', () => {
     [['--force-new-cluster'], '--force-new-cluster requires existing data'],
     [['--initial-cluster', 'other=http://127.0.0.1:1'], '--initial-cluster has no member "e1"'],
     [['--initial-cluster', 'e1=http://127.0.0.1:1'], '--initial-cluster gives http://127.0.0.1:1 for "e1"'],
-    [['--peer-cert-allowed-cn', 'm'], '--peer-cert-allowed-cn needs --peer-client-cert-auth'],
+    [['--peer-cert-allowed-cn', 'm'], '--peer-cert-allowed-cn needs --peer-trusted-ca-file'],
   ])('%j exits with code 2 and the reason', async (flags, reason) => {
     const cluster = await TestCluster.create();
     const [e1] = cluster.members as [TestMember];
