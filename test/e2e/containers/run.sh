@@ -20,7 +20,7 @@ else
   npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
   test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
   node --import tsx -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
-  # The tests of test/integration/clients skip each client that is missing.
+  # A failure here ends the stage, because the tests of test/integration/clients would skip each missing client.
   node -e "require('./test/integration/clients/fetch-clients.cjs')()"
   # Tests have a temporary HOME, so Go needs the paths of its caches.
   if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
