@@ -41,6 +41,37 @@ test('stops the control plane while it recovers the members of one node', async 
   ]);
 });
 
+/** A node whose container `b` is still starting for this many removals. containerd removes the other one. */
+function nodeWithStartingContainer(refusals: number): FakeNode {
+  let containers = 'a\nb\n';
+  const node = new FakeNode('m1', (command) => {
+    if (command.startsWith('crictl ps')) return { stdout: containers };
+    if (!command.startsWith('crictl rm')) return {};
+    containers = refusals-- > 0 ? 'b\n' : '';
+    return containers === '' ? {} : { code: 1, stderr: "b: container is in starting state, can't be removed" };
+  });
+  node.files.set('/etc/kubernetes/manifests/etcd.yaml', '');
+  return node;
+}
+
+test('waits for a container that was starting when the kubelet stopped', async () => {
+  const node = nodeWithStartingContainer(2);
+  await recoverEtcd([node]);
+  expect(node.commands.filter((command) => /^(crictl rm|etcdutl)/.test(command))).toEqual([
+    'crictl rm --force a b',
+    'crictl rm --force b',
+    'crictl rm --force b',
+    'etcdutl recover --data-dir=/var/lib/etcd',
+  ]);
+});
+
+test('leaves the data alone if a container cannot be removed, and starts the kubelet again', async () => {
+  const node = Object.assign(nodeWithStartingContainer(Infinity), { readyTimeoutMs: 0 });
+  await expect(recoverEtcd([node])).rejects.toThrow('container is in starting state');
+  expect(node.commands.join()).not.toContain('etcdutl');
+  expect(node.commands.at(-1)).toBe('systemctl start kubelet');
+});
+
 test('recovers copies of all members on the first node, and then activates them on their own', async () => {
   const first = new EtcdNode('m1');
   const second = new EtcdNode('m2');

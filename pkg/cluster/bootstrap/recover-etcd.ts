@@ -12,6 +12,7 @@ import { controlPlaneContainers } from './renew-certificates.ts';
 
 const manifestFile = '/etc/kubernetes/manifests/etcd.yaml';
 const workDirectory = '/var/lib/etcd-recovery';
+const listContainers = ['crictl', 'ps', '-a', '-q', '--namespace', '^kube-system$', '--name', controlPlaneContainers];
 const fix = 'correct that and run "coxswain start --recover-etcd" again, or start over with "coxswain reset"';
 
 /** A directory on a node. */
@@ -50,12 +51,29 @@ async function dataDirectories(node: ClusterNode): Promise<NodeDirectory[]> {
 
 /** Removes the containers too, so that the kubelet starts new ones without a back-off. */
 async function stopControlPlane(node: ClusterNode): Promise<void> {
-  const listContainers = ['crictl', 'ps', '-a', '-q', '--namespace', '^kube-system$', '--name', controlPlaneContainers];
   // The node may have just booted.
   await poll(async () => (await node.exec(listContainers)).code === 0, node.readyTimeoutMs, 200);
   await run(node, 'systemctl', 'stop', 'kubelet');
-  const containers = (await run(node, ...listContainers)).split('\n').filter((id) => id !== '');
-  if (containers.length > 0) await run(node, 'crictl', 'rm', '--force', ...containers);
+  await removeControlPlaneContainers(node);
+}
+
+/**
+ * The runtime finishes a start that the kubelet requested before it stopped, and refuses to remove that container in
+ * the meantime. Throws the last error if a container still cannot be removed after the node's timeout.
+ */
+async function removeControlPlaneContainers(node: ClusterNode): Promise<void> {
+  let lastError: unknown;
+  const tryToRemove = async (): Promise<boolean> => {
+    const containers = (await run(node, ...listContainers)).split('\n').filter((id) => id !== '');
+    try {
+      if (containers.length > 0) await run(node, 'crictl', 'rm', '--force', ...containers);
+      return true;
+    } catch (error) {
+      lastError = error;
+      return false;
+    }
+  };
+  if (!(await poll(tryToRemove, node.readyTimeoutMs, 200))) throw lastError;
 }
 
 async function runEtcdutl(node: ClusterNode, members: readonly NodeDirectory[]): Promise<string> {
