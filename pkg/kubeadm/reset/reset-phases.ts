@@ -105,6 +105,9 @@ async function emptyDirectory(directory: string, context: ResetContext): Promise
   for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
 }
 
+/** Upstream's kubeadm tries as often. */
+const removalAttempts = 5;
+
 async function removeSandboxes({ host, reset, warn }: ResetContext): Promise<void> {
   const listed = async (program: string, args: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await host.run(program, args);
@@ -122,9 +125,27 @@ async function removeSandboxes({ host, reset, warn }: ResetContext): Promise<voi
   const runtime = ['-a', reset.criSocket.replace(/^unix:\/\//, ''), '-n', 'k8s.io'];
   // Selects only pod containers. "nerdctl --namespace k8s.io run" creates others.
   const stdout = await listed('ctr', [...runtime, 'containers', 'list', '-q', 'labels."io.cri-containerd.kind"']);
-  for (const task of stdout.split('\n').filter((line) => line !== '')) {
-    await host.run('ctr', [...runtime, 'tasks', 'delete', '-f', task]);
-    await host.run('ctr', [...runtime, 'containers', 'delete', task]);
+  for (const id of stdout.split('\n').filter((line) => line !== '')) {
+    const error = await removeContainer(host, runtime, id);
+    if (error !== undefined)
+      warn(`[reset] WARNING: failed to remove the container ${id}, which may still run: ${error}`);
+  }
+}
+
+/**
+ * Returns the last error, or undefined if the container is gone. containerd finishes a start that the kubelet requested
+ * before it stopped, so a container can get its task between the two commands.
+ */
+async function removeContainer(
+  host: ResetContext['host'],
+  runtimeFlags: readonly string[],
+  id: string,
+): Promise<string | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    await host.run('ctr', [...runtimeFlags, 'tasks', 'delete', '-f', id]);
+    const { code, stderr } = await host.run('ctr', [...runtimeFlags, 'containers', 'delete', id]);
+    if (code === 0 || stderr.includes('not found')) return undefined;
+    if (attempt === removalAttempts) return stderr.trim();
   }
 }
 

@@ -108,3 +108,33 @@ test("deletes etcd's data only if kubeadm ran etcd, even after an interrupted re
     ['manifests'],
   ]);
 });
+
+/** Creates a node whose container `web` gets a task before each of this many deletions. Returns its containers. */
+function nodeWithStartingContainer(refusals: number): Set<string> {
+  const containers = new Set(['web']);
+  fixture = createFixture({
+    run: async (_program, args) => {
+      const command = args.join(' ');
+      if (command.includes('containers list')) return { code: 0, stdout: 'web\n', stderr: '' };
+      if (command.endsWith('containers delete web')) {
+        if (refusals-- > 0) return { code: 1, stdout: '', stderr: 'cannot delete a non stopped container' };
+        containers.delete('web');
+      }
+      return { code: 0, stdout: '', stderr: '' };
+    },
+  });
+  return containers;
+}
+
+test('removes a container that was starting when the kubelet stopped', async () => {
+  const containers = nodeWithStartingContainer(1);
+  await reset();
+  expect([...containers]).toEqual([]);
+  expect(fixture.lines.join('\n')).not.toContain('WARNING');
+});
+
+test('warns about a container that it cannot remove', async () => {
+  nodeWithStartingContainer(Infinity);
+  await reset();
+  expect(fixture.lines.join('\n')).toContain('failed to remove the container web, which may still run: cannot delete');
+});
