@@ -45,7 +45,13 @@ describe('users in a cluster', () => {
   ];
   beforeAll(async () => {
     cluster = await TestCluster.create({
-      flags: ['--bcrypt-cost', '4', '--snapshot-count', '20', '--experimental-snapshot-catchup-entries', '2'],
+      flags: [
+        '--bcrypt-cost=4',
+        '--snapshot-count=20',
+        '--experimental-snapshot-catchup-entries=2',
+        // These tests do not repeat a write that an election has lost, so a pause on a busy host must not start one.
+        '--election-timeout=3000',
+      ],
     });
     cluster.startAll();
     await cluster.waitUntilServing();
