@@ -3,8 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { isPodReady, isPodTerminal } from '../../../pkg/api/pod.ts';
 import { must } from '../../../pkg/base/assert.ts';
+import { SystemClock } from '../../../pkg/base/clock.ts';
 import { randomInt, SeededRandom } from '../../../pkg/base/random.ts';
 import { nodes, pods, services } from '../../../pkg/client/resources.ts';
+import { finishSetup } from '../../../pkg/cluster/checkpoint/finish-setup.ts';
 import { type Disturbance, disturbances, inWebPod } from './disturbances.ts';
 import { type Observation, observeNodes, observeObjects } from './observe.ts';
 import { installShop } from './shop.ts';
@@ -49,6 +51,8 @@ export class IsolationCheck {
     this.#nodeNames = (await client.list(nodes)).items.map(({ metadata }) => metadata.name);
     const service = await client.get(services, { namespace: 'shop', name: 'web' });
     this.#serviceAddress = must(service.spec.clusterIP, 'a Service has an address');
+    // In a new cluster, the checkpoint would install the Gateway API after the expected objects have been read.
+    await finishSetup(client, { clock: new SystemClock(), signal: AbortSignal.timeout(120_000) });
     await waitUntilTrue('the cluster is at rest', async () => {
       await delay(aftermathMs);
       if (!(await client.list(pods)).items.every((pod) => isPodReady(pod) || isPodTerminal(pod))) return false;
