@@ -64,3 +64,21 @@ export const clusterSample: readonly string[] = [
   'schedulers',
   'shared-layers',
 ].map((name) => `test/e2e/cluster/${name}.test.ts`);
+
+export const e2eRollbackFiles: readonly string[] = ['test/e2e/restart-pods.e2e', 'test/e2e/rollback.e2e'];
+
+export const e2eShopFiles: readonly string[] = ['test/e2e/shop/'];
+
+export const e2eImageFiles: readonly string[] = [
+  'test/e2e/builds/',
+  'test/e2e/registries/',
+  'test/robustness/faults/image-sequences.e2e',
+];
+
+/** What a cluster has stored must survive faults and upgrades. */
+export const e2eStorageFiles: readonly string[] = [
+  'pkg/cluster/snapshot/released-clusters.e2e',
+  'pkg/cluster/upgrade/change-version.e2e',
+  'test/e2e/released-files.e2e',
+  'test/robustness/faults/faults.e2e',
+];

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import * as fileLists from './file-lists.ts';
 import { selectStages, toolScope } from './select-stages.ts';
-import { stages } from './stages.ts';
+import { e2eStages, stages } from './stages.ts';
 
 const selected = (...names: readonly string[]): readonly string[] => selectStages(names).map(({ name }) => name);
 const allNames = stages.map(({ name }) => name);
@@ -34,11 +34,20 @@ test('a stage comes after those that prepare it', () => {
   for (const { name, preparedBy = [] } of stages) expect(selected(name)).toEqual([...preparedBy, name]);
 });
 
-test('every entry of the file lists matches a test file', () => {
-  const files = ['cmd', 'deploy', 'pkg', 'proto', 'test']
+function listTestFiles(suffix: string): readonly string[] {
+  return ['cmd', 'deploy', 'pkg', 'proto', 'test']
     .flatMap((top) => readdirSync(top, { recursive: true, encoding: 'utf8' }).map((name) => `${top}/${name}`))
-    .filter((file) => file.endsWith('.test.ts'))
-    .join('\n');
+    .filter((file) => file.endsWith(suffix));
+}
+
+test('every file of the project "e2e" is in exactly one stage', () => {
+  const patterns = e2eStages.map(({ command }) => new RegExp(command[command.indexOf('--selectProjects') - 1] ?? ''));
+  const countStages = (file: string): number => patterns.filter((pattern) => pattern.test(file)).length;
+  expect(listTestFiles('.e2e.test.ts').filter((file) => countStages(file) !== 1)).toEqual([]);
+});
+
+test('every entry of the file lists matches a test file', () => {
+  const files = listTestFiles('.test.ts').join('\n');
   const patterns = Object.values(fileLists).flat();
   expect(patterns.filter((pattern) => !new RegExp(pattern).test(files))).toEqual([]);
 });

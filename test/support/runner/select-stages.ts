@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { formerStages } from './former-names.cjs';
 import { inJest, type Stage } from './stage.ts';
-import { ciStages, longStages, randomStages, stages, staticChecks, testStages } from './stages.ts';
+import { ciStages, e2eStages, longStages, randomStages, stages, staticChecks, testStages } from './stages.ts';
 
 export class UnknownStageError extends Error {}
 
@@ -13,6 +13,7 @@ const unitTests = ['quick-unit', 'long-unit'];
 const groups = new Map<string, readonly string[]>([
   ['static', staticChecks],
   ['unit', unitTests],
+  ['e2e', stageNames(e2eStages)],
   ['verify', [...staticChecks, ...unitTests]],
   ['test', stageNames(testStages)],
   ['ci', stageNames(testStages, ciStages)],

@@ -24,7 +24,7 @@ jest.mock('node:child_process', () => {
   return { ...actual, spawnSync };
 });
 
-const onCluster = 'cluster-sample cluster e2e';
+const onCluster = 'cluster-sample cluster e2e-rollback e2e-shop e2e-images e2e-storage e2e-other';
 const asRoot = `${onCluster} docker-smoke docker-runtime containers cri upgrade macos hosts`;
 const stagesByProgram: Readonly<Record<string, string>> = {
   'namespaces-driver': `${asRoot} readme images demo smoke versions`,

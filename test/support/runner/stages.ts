@@ -1,6 +1,16 @@
 /** The stages of each Make target, in the order in which they start. */
 import path from 'node:path';
-import { basicIntegrationFiles, clusterSample, longUnitFiles, node24Files, slowSample } from './file-lists.ts';
+import {
+  basicIntegrationFiles,
+  clusterSample,
+  e2eImageFiles,
+  e2eRollbackFiles,
+  e2eShopFiles,
+  e2eStorageFiles,
+  longUnitFiles,
+  node24Files,
+  slowSample,
+} from './file-lists.ts';
 import { node24Program, type Need } from './stage-needs.ts';
 import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
 import type { Command, Stage } from './stage.ts';
@@ -27,6 +37,20 @@ const clusterTools: readonly Need[] = ['kubectl', 'ps', 'ip', 'ss', 'curl', 'ope
 const readmeSuite = 'test/e2e/smoke/readme';
 const versionTests = 'test/e2e/versions/';
 const dockerRuntime = 'test/e2e/demo/docker-runtime';
+
+function e2eStage(name: string, patterns: readonly string[]): Stage {
+  const preparedBy = ['images', 'binaries'];
+  return withClusters({ name, ...jestProject('e2e', ...patterns), needs: clusterTools, preparedBy });
+}
+
+/** The Jest project "e2e" takes hours. It has several stages, because a resumed run repeats a whole stage. */
+export const e2eStages: readonly Stage[] = [
+  e2eStage('e2e-rollback', e2eRollbackFiles),
+  e2eStage('e2e-shop', e2eShopFiles),
+  e2eStage('e2e-images', e2eImageFiles),
+  e2eStage('e2e-storage', e2eStorageFiles),
+  e2eStage('e2e-other', [except([...e2eRollbackFiles, ...e2eShopFiles, ...e2eImageFiles, ...e2eStorageFiles])]),
+];
 
 /** `make test` installs nothing, needs no root, and must take at most ten minutes on two cores. */
 export const testStages: readonly Stage[] = [
@@ -149,7 +173,7 @@ export const longStages: readonly Stage[] = [
     sharing: 'none',
   },
   withClusters({ name: 'cluster', ...jestProject('cluster'), needs: clusterTools, preparedBy: ['images', 'binaries'] }),
-  withClusters({ name: 'e2e', ...jestProject('e2e'), needs: clusterTools, preparedBy: ['images', 'binaries'] }),
+  ...e2eStages,
   { name: 'slow', ...jestProject('slow'), needs: ['etcd', 'etcd 3.5', 'recorded kubectl'], preparedBy: ['images'] },
   rerun('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
   {
