@@ -326,6 +326,15 @@ reach new ${substate}; kill -0 $(< /run/daemon); systemctl stop new; cat /run/da
       expect(output).toBe('flushed\ninactive\nactive\n');
     });
 
+    // The children's PIDs come first in a list of /proc/*. The main process exits by itself as soon as one has ended.
+    asRoot('get a signal after the main process', () => {
+      const output = run(`program parent 'echo 9999 > /proc/sys/kernel/ns_last_pid
+for _ in {1..200}; do sleep 99 & done; echo started > /run/children; wait -n; exit 0'
+unit new.service ExecStart=parent; echo 8999 > /proc/sys/kernel/ns_last_pid; systemctl start new; written /run/children
+systemctl kill -s KILL new; written /run/services/new/ended; cut -d' ' -f1 /run/services/new/ended`);
+      expect(output).toBe('137\n');
+    });
+
     asRoot('get SIGTERM when the main process exits', () => {
       const output = run(`${daemon}; unit new.service 'ExecStart=launch daemon'
 systemctl start new; reach new dead; cat /run/data`);

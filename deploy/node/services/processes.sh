@@ -4,8 +4,10 @@
 
 # Sets $members to all processes of the service. They are in its cgroup. A rootless node may have no cgroups, so a
 # process also counts if it is in the session of one of the service's commands, or has inherited its INVOCATION_ID.
+#
+# As under systemd, the main process is the first to get a signal. Otherwise it could exit because a child has ended.
 find_members() {
-  local file pid invocation ticks session start_ticks
+  local file pid main_pid invocation ticks session start_ticks
   local -A is_marked is_command is_manager
   members=()
   for file in /sys/fs/cgroup/{,pids/}"system.slice/$name.service/cgroup.procs"; do
@@ -20,6 +22,7 @@ find_members() {
       if ! read_start_ticks "$pid" || [ "$start_ticks" = "${ticks:-$start_ticks}" ]; then is_command[$pid]=1; fi
     done < "$state/$file"
   done
+  read -r main_pid _ < "$state/pid"
   if read -r pid _ < "$state/supervisor"; then is_manager[$pid]=1; fi
   if is_running locker; then is_manager[$pid]=1; fi
   for file in /proc/[0-9]*; do
@@ -27,7 +30,8 @@ find_members() {
     read_start_ticks "$pid" || continue
     # A new command is in the supervisor's session for a moment.
     [[ -z ${is_manager[$session]} || -n ${is_command[$pid]} ]] || continue
-    [ -z "${is_marked[$pid]}${is_command[$pid]}${is_command[$session]}" ] || members+=("$pid")
+    [ -n "${is_marked[$pid]}${is_command[$pid]}${is_command[$session]}" ] || continue
+    if [ "$pid" = "$main_pid" ]; then members=("$pid" "${members[@]}"); else members+=("$pid"); fi
   done
 } 2> /dev/null
 
