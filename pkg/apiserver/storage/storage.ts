@@ -111,7 +111,10 @@ export interface WatchOptions {
    */
   readonly initialEvents?: boolean;
   readonly bookmarks?: boolean;
-  /** Receives a function that queues a bookmark in addition to the periodic ones. */
+  /**
+   * Called when the watch is registered: every later change gives an event. Receives a function that queues a bookmark
+   * in addition to the periodic ones.
+   */
   readonly onOpen?: ((sendBookmark: () => void) => void) | undefined;
   readonly signal: AbortSignal;
 }

@@ -22,7 +22,7 @@ import { parseWatchVersion, readListQuery, type ListQuery } from '../objects/lis
 import { metaText, setMeta } from '../contracts/object-meta.ts';
 import { readSelection, type Selection } from '../objects/selection.ts';
 import { StorageError, type StorageEvent, type Stored, type WatchOptions } from '../storage/storage.ts';
-import { openSink } from './watch-sink.ts';
+import { openSink, type WatchSink } from './watch-sink.ts';
 
 type ObjectEvent = Exclude<StorageEvent, { readonly type: 'BOOKMARK' }>;
 type EventType = ObjectEvent['type'];
@@ -46,8 +46,13 @@ export async function watch(target: Target): Promise<ApiResponse> {
   const isWatchList = query.initialEvents === true && query.bookmarks;
   const writer = new EventWriter(target, selection, query.bookmarks, isWatchList);
   const options = await watchOptions(target, query);
-  const sink = await openSink(target, isWatchList && server.table.features.enabled('WatchListCompression'));
+  const mayCompress = isWatchList && server.table.features.enabled('WatchListCompression');
   const link = linkSignal(exchange.cancellation.signal);
+  // A client that has the headers expects an event for each later change. So the response starts only when the storage
+  // has registered the watch, or has failed to.
+  let opening: Promise<WatchSink> | undefined;
+  const startResponse = (): Promise<WatchSink> => (opening ??= openSink(target, mayCompress));
+  let sink: WatchSink | undefined;
   let sendBookmark: (() => void) | undefined;
   const limitMs = timeoutMs(target, query);
   const leadMs = query.bookmarks && limitMs > lastBookmarkLeadMs ? lastBookmarkLeadMs : 0;
@@ -60,9 +65,14 @@ export async function watch(target: Target): Promise<ApiResponse> {
     }
   });
   // A variable of the loop would keep the last frame in memory until the next event.
-  const send = (event: StorageEvent): Promise<void> | undefined => {
+  const send = (receiver: WatchSink, event: StorageEvent): Promise<void> | undefined => {
     const frame = writer.frame(event);
-    return frame === undefined ? undefined : sink.write(frame);
+    return frame === undefined ? undefined : receiver.write(frame);
+  };
+  const onOpen = (bookmark: () => void): void => {
+    sendBookmark = bookmark;
+    // The error is thrown below, when the watch has ended.
+    startResponse().catch(() => link.abort(new Error('the response could not start')));
   };
   const endWatch = (): void => link.abort(new Error('the served version of the resource has changed'));
   const unlinkRetired = served.custom === undefined ? undefined : onAbort(served.custom.retired, endWatch);
@@ -70,14 +80,16 @@ export async function watch(target: Target): Promise<ApiResponse> {
     for await (const event of server.storage.watch(storageOf(target), {
       ...options,
       field: selection.field,
-      onOpen: (send) => (sendBookmark = send),
+      onOpen,
       signal: link.signal,
     })) {
-      const drained = send(event);
+      sink ??= await startResponse();
+      const drained = send(sink, event);
       if (drained !== undefined) await drained;
       if (link.signal.aborted) break;
     }
   } catch (err) {
+    sink ??= await startResponse();
     if (!link.signal.aborted) await sink.write(writer.failure(err));
   } finally {
     timer.cancel();
@@ -85,6 +97,7 @@ export async function watch(target: Target): Promise<ApiResponse> {
     link.unlink();
     link.abort();
   }
+  sink ??= await startResponse();
   await sink.end();
   return { kind: 'done' };
 }
