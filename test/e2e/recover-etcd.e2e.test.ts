@@ -63,3 +63,17 @@ test.each([
   expect(names.includes('configmap/after')).toBe(!losesWrites);
   expect(await createConfigMap('recovered')).toBeGreaterThan(lastSeenRevision + 1_000_000);
 });
+
+test('a container that has kept its task after a cancelled start does not block the recovery', async () => {
+  await coxswain('create', '--offline', '--workers=0', '--disable=ingress,metrics-server', '--etcd-members=1');
+  const onNode = (...command: string[]) => coxswain('shell', 'm-k8s', '--', ...command);
+  await onNode('systemctl', 'stop', 'kubelet');
+  const id = (await onNode('crictl', 'ps', '-q', '--name', 'kube-scheduler')).trim();
+  await onNode('crictl', 'stop', id);
+  await onNode('ctr', '-n', 'k8s.io', 'tasks', 'start', '--detach', '--null-io', id);
+  await expect(onNode('crictl', 'rm', '--force', id)).rejects.toThrow('cannot delete running task');
+
+  await coxswain('start', '--recover-etcd');
+  expect(await onNode('ctr', '-n', 'k8s.io', 'tasks', 'list', '-q')).not.toContain(id);
+  expect(await createConfigMap('recovered')).toBeGreaterThan(0);
+});

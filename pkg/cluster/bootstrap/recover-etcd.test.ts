@@ -65,6 +65,18 @@ test('waits for a container that was starting when the kubelet stopped', async (
   ]);
 });
 
+test('deletes a task that a cancelled start has left behind', async () => {
+  let hasTask = true;
+  const node = new FakeNode('m1', (command) => {
+    if (command.startsWith('crictl ps')) return { stdout: 'a\n' };
+    if (command === 'ctr -n k8s.io tasks delete --force a') hasTask = false;
+    return command.startsWith('crictl rm') && hasTask ? { code: 1, stderr: 'cannot delete running task a' } : {};
+  });
+  node.files.set('/etc/kubernetes/manifests/etcd.yaml', '');
+  await recoverEtcd([node]);
+  expect(node.commands).toContain('etcdutl recover --data-dir=/var/lib/etcd');
+});
+
 test('leaves the data alone if a container cannot be removed, and starts the kubelet again', async () => {
   const node = Object.assign(nodeWithStartingContainer(Infinity), { readyTimeoutMs: 0 });
   await expect(recoverEtcd([node])).rejects.toThrow('container is in starting state');

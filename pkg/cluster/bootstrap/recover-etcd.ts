@@ -58,8 +58,9 @@ async function stopControlPlane(node: ClusterNode): Promise<void> {
 }
 
 /**
- * The runtime finishes a start that the kubelet requested before it stopped, and refuses to remove that container in
- * the meantime. Throws the last error if a container still cannot be removed after the node's timeout.
+ * Stopping the kubelet cancels the starts that it has requested. containerd refuses to remove such a container while it
+ * is starting. It can also report the start as failed but keep the task, and then refuses until that task is deleted.
+ * Throws the last error if a container still cannot be removed after the node's timeout.
  */
 async function removeControlPlaneContainers(node: ClusterNode): Promise<void> {
   let lastError: unknown;
@@ -70,6 +71,8 @@ async function removeControlPlaneContainers(node: ClusterNode): Promise<void> {
       return true;
     } catch (error) {
       lastError = error;
+      // This fails for a container without a task. The next attempt shows whether it has helped.
+      for (const id of containers) await node.exec(['ctr', '-n', 'k8s.io', 'tasks', 'delete', '--force', id]);
       return false;
     }
   };
