@@ -147,10 +147,20 @@ test('records each cordon and uncordon once', async () => {
   expect(reasons).toEqual(['NodeNotSchedulable', 'NodeSchedulable']);
 });
 
-test('registers a deleted node again', async () => {
+test('does not register a deleted node again', async () => {
+  const { agent, server, pressure, advance } = await startAgent();
+  server.remove(nodes, 'w1');
+  pressure.memory = true;
+  agent.reportSoon();
+  await advance(310);
+  expect(server.get(nodes, 'w1')).toBeUndefined();
+});
+
+test('reports to a Node object that has replaced the deleted one', async () => {
   const { server, advance, condition } = await startAgent();
   server.remove(nodes, 'w1');
-  await advance(310);
+  server.seed(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w1' }, spec: {}, status: {} });
+  await advance(320);
   expect(condition('Ready')?.status).toBe('True');
 });
 

@@ -64,6 +64,8 @@ export class NodeAgent implements Runnable {
   /** When the images were last listed. -Infinity forces a list at the next check. */
   #imagesAtMs = -Infinity;
   #node: Node | undefined;
+  /** The UID of the Node object that was deleted, until one exists again. */
+  #deletedUid: string | undefined;
   #isCordoned = false;
   #client: ApiClient | undefined;
   /** When the status was last written. -Infinity forces a write at the next check. */
@@ -97,8 +99,10 @@ export class NodeAgent implements Runnable {
     const chosen = identity.externalCloud === undefined ? [] : hostIpsOf(this.#node?.status.addresses ?? []);
     return chosen.length > 0 ? chosen : addresses;
   }
+  /** Empty while there is no Node object to own the Lease and the mirror pods. */
   get uid(): string {
-    return this.#node?.metadata.uid ?? '';
+    const uid = this.#node?.metadata.uid ?? '';
+    return uid === this.#deletedUid ? '' : uid;
   }
   status(): NodeStatus {
     const { settings, hostInfo, identity, addresses, cache, clock } = this.#deps;
@@ -217,9 +221,17 @@ export class NodeAgent implements Runnable {
 
   /** Updates the known state of the Node object. */
   observe(node: Node): void {
+    this.#deletedUid = undefined;
     if (this.#node === undefined) return;
     this.#node = node;
     this.#reportSchedulable(node);
+  }
+
+  /** As upstream's does, the kubelet registers only when it starts, so a deleted node stays out of the cluster. */
+  observeDeletion(node: Node): void {
+    const { logger, identity } = this.#deps;
+    this.#deletedUid = node.metadata.uid;
+    logger.warn({ node: identity.name }, 'the Node object was deleted; restart the kubelet to register the node again');
   }
 
   #notify(reasons: readonly string[]): void {
@@ -286,7 +298,8 @@ export class NodeAgent implements Runnable {
     } catch (err) {
       if (signal.aborted) return;
       logger.debug({ cause: errorMessage(err) }, 'failed to update node status');
-      if (hasCode(err, 'notFound')) await this.connect(client, signal).catch(() => undefined);
+      // Someone may have created another Node object with this name.
+      if (hasCode(err, 'notFound')) await this.refetch().catch(() => undefined);
     }
   }
 }

@@ -156,7 +156,10 @@ export class ApiSession implements Runnable {
       this.#deps,
     );
     informer.onChange(({ kind, object }) => {
-      if (kind === 'deleted') return;
+      if (kind === 'deleted') {
+        agent.observeDeletion(object);
+        return;
+      }
       agent.observe(object);
       claimDirectories.observe(client, object);
     });
