@@ -46,6 +46,8 @@ test('Firefox: creates a Deployment, opens a shell in a pod and forwards a port'
   await output(/\/ # hostname\nweb-/);
   await page.type('exit');
   await output(/# exit\n$/);
+  // Until the session has closed, it would receive the start of the next command.
+  await until("document.querySelector('#term .screens')?.dataset.busy", /^false$/);
   await page.type('kubectl port-forward deploy/web 8080:80');
   await output(/Handling connection for 8080/);
   await until(
