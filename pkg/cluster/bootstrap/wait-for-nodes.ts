@@ -23,9 +23,11 @@ export interface NodeWait {
   readonly kubeletVersion?: string;
 }
 
+const notRegistered = 'it is not registered';
+
 /** Returns why a node is not ready yet, or undefined if it is. */
 function problemOf(node: Node | undefined, { boots, needsReady = true, kubeletVersion }: NodeWait): string | undefined {
-  if (node === undefined) return 'it is not registered';
+  if (node === undefined) return notRegistered;
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
   // In a stopped or saved cluster, every node stays Ready until the node controller notices the missing heartbeats.
   if (isBefore(ready?.lastHeartbeatTime, boots.get(node.metadata.name ?? '') ?? 0))
@@ -94,9 +96,16 @@ export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait
   await untilReady(nodes, follower, wait).finally(() => follower.close());
 }
 
+/** A kubelet registers its Node only when it starts, so a deleted Node does not come back on its own. */
+const deletedNodeHint = 'if the Node was deleted, run "coxswain stop" and "coxswain start" to register it again';
+
+/** Most kubelets have registered by this time, so the progress then names a node that has not. */
+const usualRegistrationMs = 10_000;
+
 async function untilReady(nodes: readonly ClusterNode[], follower: NodeFollower, wait: NodeWait): Promise<void> {
   const { clock, detail } = wait;
-  const deadline = clock.monotonicMs() + Math.max(...nodes.map(({ readyTimeoutMs }) => readyTimeoutMs));
+  const startedMs = clock.monotonicMs();
+  const timeoutMs = Math.max(...nodes.map(({ readyTimeoutMs }) => readyTimeoutMs));
   for (;;) {
     const rows = await follower.list();
     const problem = (node: ClusterNode): string | undefined =>
@@ -109,13 +118,21 @@ async function untilReady(nodes: readonly ClusterNode[], follower: NodeFollower,
     const late = nodes.filter((node) => problem(node) !== undefined);
     const [first] = late;
     if (first === undefined) return;
-    detail(`${nodes.length - late.length} of ${nodes.length}`);
-    if (clock.monotonicMs() > deadline)
-      throw new ClusterError(
-        'timeout',
-        `not Ready: ${late.map(hostnameOfNode).join(', ')}: ${problem(first)}`,
-        first.kubeletLog,
-      );
+
+    const waitedMs = clock.monotonicMs() - startedMs;
+    const unregistered = late.find((node) => problem(node) === notRegistered);
+    const readyCount = `${nodes.length - late.length} of ${nodes.length}`;
+    if (unregistered !== undefined && waitedMs > usualRegistrationMs) {
+      detail(`${readyCount}; ${hostnameOfNode(unregistered)} is not registered`);
+    } else {
+      detail(readyCount);
+    }
+
+    if (waitedMs > timeoutMs) {
+      const message = `not Ready: ${late.map(hostnameOfNode).join(', ')}: ${problem(first)}`;
+      const fix = problem(first) === notRegistered ? `${first.kubeletLog}; ${deletedNodeHint}` : first.kubeletLog;
+      throw new ClusterError('timeout', message, fix);
+    }
     await follower.changed();
   }
 }
