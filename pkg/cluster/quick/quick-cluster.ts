@@ -94,8 +94,9 @@ export class QuickBootstrap implements Bootstrap {
   }
 
   async joinNodes(): Promise<void> {
-    if (this.#booted.workers.length === 0) return;
     const boots = await this.#booted.bootTimes();
+    // A process waits for its own node only when it starts. On a running cluster, that Node may be gone by now.
+    if (this.#booted.workers.length === 0 && boots.has(this.#booted.control.name)) return;
     await this.#options.progress.phase('nodes ready', (detail) =>
       waitForClusterNodes(this.#options, this.#booted.nodes, { detail, boots }),
     );
