@@ -15,6 +15,8 @@ const project = temporaryDirectory('coxswain-handles-');
 const run = (program: string, ...args: string[]): Buffer => execFileSync(program, args, { cwd: project });
 
 beforeAll(async () => {
+  // Other stages may run at the same time, and keep their temporary clusters in the same home directory.
+  process.env['XDG_STATE_HOME'] = temporaryDirectory('coxswain-state-');
   writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
   run('npm', 'install', '--offline', '--no-audit', '--no-fund', await packedArchive());
   for (const source of ['node_modules/testcontainers', '.cache/containers/vitest/node_modules/vitest']) {
