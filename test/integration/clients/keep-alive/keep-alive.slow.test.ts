@@ -85,8 +85,9 @@ for (const major of majors) {
 
     (hasPython ? test : test.skip)('serves the Python client on one connection', async () => {
       const args = [path.join(__dirname, 'send_requests.py'), kubeconfig, String(rounds), JSON.stringify(sizes)];
-      const { stdout, stderr } = await run('/usr/bin/python3', args);
+      const { code, stdout, stderr } = await run('/usr/bin/python3', args);
       expect(stderr).toBe('');
+      expect(code).toBe(0);
       expect(JSON.parse(stdout)).toEqual({ failures: [], connections: 1 });
     });
   });
