@@ -27,8 +27,10 @@ export class OrdinaryUser {
   /** Where this user can read the repository. */
   readonly checkout: string;
   readonly #isSimulated: boolean;
-  constructor({ isSimulated } = { isSimulated: process.getuid?.() === 0 }) {
+  readonly #simulatedUid: number;
+  constructor({ isSimulated = process.getuid?.() === 0, simulatedUid = 4321 } = {}) {
     this.#isSimulated = isSimulated;
+    this.#simulatedUid = simulatedUid;
     this.checkout = isSimulated ? path.join(this.home, 'package') : repository;
   }
 
@@ -39,7 +41,15 @@ export class OrdinaryUser {
     const words = ['env', ...variables, ...networkVariables, ...command];
     // The images are built from downloads, so the user has the host's network. The cluster is offline.
     const [program = '', ...args] = this.#isSimulated
-      ? ['env', 'KEEP_NETWORK=1', simulate, home, 'user subordinate-ids', ...words]
+      ? [
+          'env',
+          'KEEP_NETWORK=1',
+          `SIMULATED_UID=${this.#simulatedUid}`,
+          simulate,
+          home,
+          'user subordinate-ids',
+          ...words,
+        ]
       : words;
     return checkResult(command, await runCommand(program, args, { input }));
   }

@@ -3,12 +3,13 @@
 #
 # Runs a command on a simulated host, in new mount and network namespaces. HOME is an empty directory that every user
 # can reach. In the command, "coxswain" is this checkout's build. TRAITS is a list of the words in the case statement
-# below, separated by spaces. KEEP_NETWORK=1 stays in the caller's network namespace. Requires root.
+# below, separated by spaces. KEEP_NETWORK=1 stays in the caller's network namespace. SIMULATED_UID is the user ID
+# for the trait "user". Requires root.
 set -euo pipefail
 [ -n "${KEEP_NETWORK:-}" ] || network=--net
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount ${network:+"$network"} -- "$0" "$@"
 home=$1 traits=$2 here=$(dirname "$(readlink -f "$0")") filters=() user=() variables=()
-engine=unix://$home/none.sock
+engine=unix://$home/none.sock uid=${SIMULATED_UID:-4321}
 shift 2
 ip link set lo up
 # The checkout and Node.js may be in root's home directory.
@@ -33,9 +34,9 @@ replace() { write_if_changed "$home/${1##*/}" "$2"; chmod 644 "$home/${1##*/}"; 
 for trait in $traits; do
   case $trait in
     user)
-      replace /etc/passwd "$(printf 'root:x:0:0::/root:/bin/sh\ndev:x:4321:4321::%s:/bin/sh' "$home")"
-      chown 4321:4321 "$home" "$home/state"
-      user=(setpriv --reuid=4321 --regid=4321 --clear-groups) ;;
+      replace /etc/passwd "$(printf 'root:x:0:0::/root:/bin/sh\ndev:x:%s:4321::%s:/bin/sh' "$uid" "$home")"
+      chown "$uid:4321" "$home" "$home/state"
+      user=(setpriv "--reuid=$uid" --regid=4321 --clear-groups) ;;
     subordinate-ids) replace /etc/subuid dev:700000:65536; replace /etc/subgid dev:700000:65536 ;;
     newgrp) user[2]=--regid=4322 ;;
     # As in WSL 2.
