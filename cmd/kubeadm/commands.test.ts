@@ -35,8 +35,12 @@ class PollingClock extends SystemClock {
 // The commands create dozens of RSA keys, and short ones are much faster to generate.
 jest.doMock('node:crypto', () => ({
   ...crypto,
-  generateKeyPair: (type: 'rsa', _options: object, done: (err: null, keys: object) => void) =>
-    done(null, crypto.generateKeyPairSync(type, { modulusLength: 1024 })),
+  generateKeyPair: (type: 'rsa', _options: object, done: (err: null, keys: object) => void) => {
+    // The key is imported, for the reason that `generateKeysSync` gives.
+    const generated = crypto.generateKeyPairSync(type, { modulusLength: 1024 }).privateKey;
+    const privateKey = crypto.createPrivateKey(generated.export({ format: 'pem', type: 'pkcs8' }));
+    done(null, { privateKey, publicKey: crypto.createPublicKey(privateKey) });
+  },
 }));
 replaceExports('base/clock', { SystemClock: PollingClock });
 replaceExports('base/random', {

@@ -1,7 +1,8 @@
-import { generateKeyPairSync, sign } from 'node:crypto';
+import { sign } from 'node:crypto';
 import { readTime } from '../api/decode/scalars.ts';
 import { parseDay } from '../api/legacy-tokens.ts';
 import { parseTime } from '../api/meta/time.ts';
+import { generateKeysSync } from '../pki/keys.ts';
 import { responseOf } from './admission/webhook/review.ts';
 import { hasSigned } from './authentication/token-signature.ts';
 import { logQuery } from './streams/pod-location.ts';
@@ -47,7 +48,7 @@ test.each(['W10', 'W1_-', 'W10=!'])("a webhook's patch %s is not base64", (patch
 });
 
 test("a token's signature may not contain other characters than base64", () => {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const { publicKey, privateKey } = generateKeysSync('ECDSA-P256');
   const signature = sign('sha256', Buffer.from('a.b'), { key: privateKey, dsaEncoding: 'ieee-p1363' });
   const key = publicKey.export({ format: 'jwk' }) as Parameters<typeof hasSigned>[0];
   const token = `a.b.${signature.toString('base64url')}`;

@@ -1,4 +1,13 @@
-import { constants, generateKeyPair, generateKeyPairSync, sign, verify, type KeyObject } from 'node:crypto';
+import {
+  constants,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPair,
+  generateKeyPairSync,
+  sign,
+  verify,
+  type KeyObject,
+} from 'node:crypto';
 import { promisify } from 'node:util';
 import { parsePublicKey } from '../base/crypto/parse-keys.ts';
 import { attempt } from '../base/errors.ts';
@@ -25,11 +34,27 @@ export async function generateKeys(kind: KeyAlgorithm = 'ECDSA-P256'): Promise<K
   return generateKeysSync(kind);
 }
 
-/** An RSA key blocks the event loop for a tenth of a second or more. */
+function generatePrivateKeyPem(kind: KeyAlgorithm): string {
+  const publicKeyEncoding = { format: 'pem', type: 'spki' } as const;
+  const privateKeyEncoding = { format: 'pem', type: 'pkcs8' } as const;
+  if (kind.startsWith('RSA-')) {
+    const modulusLength = modulusLengthOf(kind);
+    return generateKeyPairSync('rsa', { modulusLength, publicKeyEncoding, privateKeyEncoding }).privateKey;
+  }
+  if (kind === 'Ed25519') return generateKeyPairSync('ed25519', { publicKeyEncoding, privateKeyEncoding }).privateKey;
+  const namedCurve = kind.replace('ECDSA-P', 'P-');
+  return generateKeyPairSync('ec', { namedCurve, publicKeyEncoding, privateKeyEncoding }).privateKey;
+}
+
+/**
+ * An RSA key blocks the event loop for a tenth of a second or more.
+ *
+ * A key object from `generateKeyPairSync` shares a lock with the job that made it. If Node.js collects that job while
+ * it reads the key's details or exports it as JWK, the process blocks forever. An imported key has its own lock.
+ */
 export function generateKeysSync(kind: KeyAlgorithm): KeyObjects {
-  if (kind.startsWith('RSA-')) return generateKeyPairSync('rsa', { modulusLength: modulusLengthOf(kind) });
-  if (kind === 'Ed25519') return generateKeyPairSync('ed25519');
-  return generateKeyPairSync('ec', { namedCurve: kind.replace('ECDSA-P', 'P-') });
+  const privateKey = createPrivateKey(generatePrivateKeyPem(kind));
+  return { privateKey, publicKey: createPublicKey(privateKey) };
 }
 
 /** The form that kubeadm writes: PKCS #1 for RSA, SEC 1 for ECDSA. Ed25519 keys have only PKCS #8. */

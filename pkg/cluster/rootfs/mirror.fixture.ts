@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import { createHash, createPrivateKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -65,7 +65,10 @@ export class MockMirror {
   base = '';
   /** A temporary directory that holds the user's cache and `deploy`. */
   home = '';
-  readonly #key = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey;
+  /** The key is imported, for the reason that `generateKeysSync` gives. */
+  readonly #key = createPrivateKey(
+    generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey.export({ format: 'pem', type: 'pkcs8' }),
+  );
 
   constructor() {
     const server = serveInOrder(createServer(this.serve));

@@ -1,12 +1,12 @@
-import { generateKeyPairSync } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { decodeJwt, jwtVerify } from 'jose';
 import { secrets, serviceAccounts } from '../../client/resources.ts';
 import type { Secret, ServiceAccount } from '../../generated/types/core-v1.ts';
+import { generateKeysSync } from '../../pki/keys.ts';
 import { withRig } from '../testing/rig.ts';
 import { tokenController, tokenSecretType } from './token-controller.ts';
 
-const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const { privateKey, publicKey } = generateKeysSync('RSA-2048');
 const options = { signingKeyPem: privateKey.export({ type: 'pkcs1', format: 'pem' }).toString(), rootCaPem: 'CA' };
 const account: ServiceAccount = {
   apiVersion: 'v1',
@@ -76,11 +76,11 @@ test('an account no longer lists a deleted token', async () => {
 });
 
 test.each([
-  ['P-256', 'ES256'],
-  ['P-384', 'ES384'],
-  ['P-521', 'ES512'],
-])('a token of a %s key is signed with %s', async (namedCurve, alg) => {
-  const keys = generateKeyPairSync('ec', { namedCurve });
+  ['ECDSA-P256', 'ES256'],
+  ['ECDSA-P384', 'ES384'],
+  ['ECDSA-P521', 'ES512'],
+] as const)('a token of an %s key is signed with %s', async (keyAlgorithm, alg) => {
+  const keys = generateKeysSync(keyAlgorithm);
   const signingKeyPem = keys.privateKey.export({ type: 'sec1', format: 'pem' }).toString();
   await withRig([tokenController({ ...options, signingKeyPem })], async (rig) => {
     rig.server.seed(serviceAccounts, account);

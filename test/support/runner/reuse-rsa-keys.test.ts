@@ -1,4 +1,4 @@
-import { generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { generateKeys, generateKeysSync, privateKeyPem } from '../../../pkg/pki/keys.ts';
 
 test('a test file never gets the same RSA key twice', async () => {
@@ -11,5 +11,6 @@ test.each([
   { options: { modulusLength: 1024 }, details: { modulusLength: 1024, publicExponent: 65537n } },
   { options: { modulusLength: 2048, publicExponent: 3 }, details: { modulusLength: 2048, publicExponent: 3n } },
 ])('a key with $options is generated as requested', ({ options, details }) => {
-  expect(generateKeyPairSync('rsa', options).publicKey.asymmetricKeyDetails).toEqual(details);
+  const keyPem = privateKeyPem(generateKeyPairSync('rsa', options).privateKey);
+  expect(createPrivateKey(keyPem).asymmetricKeyDetails).toEqual(details);
 });
