@@ -1,9 +1,10 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
-import { generateKeys, generateKeysSync, privateKeyPem } from '../../../pkg/pki/keys.ts';
+import { generateKeys, privateKeyPem } from '../../../pkg/pki/keys.ts';
 
 test('a test file never gets the same RSA key twice', async () => {
   const concurrentPairs = await Promise.all([generateKeys('RSA-2048'), generateKeys('RSA-2048')]);
-  const pairs = [...concurrentPairs, generateKeysSync('RSA-2048'), await generateKeys('RSA-2048')];
+  const synchronousPair = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  const pairs = [...concurrentPairs, synchronousPair, await generateKeys('RSA-2048')];
   expect(new Set(pairs.map(({ privateKey }) => privateKeyPem(privateKey))).size).toBe(4);
 });
 
