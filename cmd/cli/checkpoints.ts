@@ -1,7 +1,7 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { defaultCheckpoint } from '../../pkg/cluster/checkpoint/contracts.ts';
 import type { CommandLine } from './command-line.ts';
-import { clusterTitle, selectAndConfirm } from './select-cluster.ts';
+import { clusterTitle, selectToDiscard } from './select-cluster.ts';
 import type { Session } from './session.ts';
 
 export async function checkpoint(line: CommandLine, session: Session): Promise<void> {
@@ -15,7 +15,7 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
     throw new OptionError('--delete: cannot be used together with --restart-pods');
   }
   // It selects the same cluster as a rollback does, and it can replace a checkpoint.
-  const selected = await selectAndConfirm(line, session, 'checkpoint');
+  const selected = selectToDiscard(line, session, 'checkpoint');
   const { cluster } = selected;
   if (deletedName !== undefined) {
     await cluster.deleteCheckpoint(deletedName);
@@ -30,7 +30,7 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
 
 export async function rollback(line: CommandLine, session: Session): Promise<void> {
   const name = line.text('to') ?? defaultCheckpoint;
-  const selected = await selectAndConfirm(line, session, 'rollback');
+  const selected = selectToDiscard(line, session, 'rollback');
   await selected.cluster.rollback(name);
   session.print(`Rolled ${clusterTitle(selected)} back to the checkpoint "${name}".`);
 }

@@ -51,8 +51,8 @@ export const nameRules = [
   'It uses $COXSWAIN_CLUSTER, if that is set.',
   'The commands create, delete and reset use the cluster "default".',
   'If you have no named cluster, it uses the one in .coxswain.',
-  'It uses your only cluster.',
   'It uses the cluster of the current context, except for checkpoint and rollback.',
+  'It uses your only cluster.',
   'It uses the cluster "default".',
 ];
 

@@ -56,7 +56,7 @@ export async function tagImage(line: CommandLine, session: Session): Promise<voi
 
 export async function removeImages(line: CommandLine, session: Session): Promise<void> {
   if (line.args.length === 0) throw new OptionError('specify an image, for example "coxswain image remove app:1"');
-  const { cluster } = selectCluster(line, session);
+  const { cluster } = selectCluster(line, session, undefined, { losesData: true });
   const force = line.boolean('force') === true;
   for (const { name, isStillNeeded } of await session.interruptibly(() => cluster.removeImages(line.args, { force }))) {
     session.write(`removed: ${name}\n`);
@@ -65,7 +65,7 @@ export async function removeImages(line: CommandLine, session: Session): Promise
 }
 
 export async function pruneImages(line: CommandLine, session: Session): Promise<void> {
-  const { cluster, host } = selectCluster(line, session);
+  const { cluster, host } = selectCluster(line, session, undefined, { losesData: true });
   const cacheBytesMax = buildCacheLimit(host.env);
   const { names, bytes } = await session.interruptibly(() => cluster.pruneImages(cacheBytesMax));
   for (const name of names) session.write(`removed: ${name}\n`);

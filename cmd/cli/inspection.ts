@@ -62,7 +62,7 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
 export async function status(line: CommandLine, session: Session): Promise<void> {
   const { cluster, host } = selectCluster(line, session, line.args[0]);
   const write = (text: string): void => session.print(text.replace(/\n$/, ''));
-  if (!(await printStatus(cluster, host.bundle, write))) process.exitCode = 1;
+  if (!(await printStatus(cluster, host.bundle, write, session.isPrivate))) process.exitCode = 1;
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {

@@ -10,12 +10,15 @@ import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
 import { privilegedPortsFix } from '../../pkg/cluster/lifecycle/host-ports.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
+import { dashboardLine } from '../../pkg/cluster/operations/print-status.ts';
 import {
   checkRestorable,
   checkSpec,
   withChanges,
   type ClusterConfig,
+  type ClusterSpec,
   ignoredSettings,
 } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { readConfigFile } from '../../pkg/cluster/settings/config-file.ts';
@@ -23,10 +26,9 @@ import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
 import { tunnelWarning, updateTunnel } from '../../pkg/cluster/tunnel/tunnel.ts';
 import type { CommandLine } from './command-line.ts';
-import { confirmCluster } from './confirm-cluster.ts';
 import { onInterruption } from './interruption.ts';
 import { giveKubeconfigToUser, giveToUser, reportDriver } from './reports.ts';
-import { clusterTitle, environmentName, givenName, selectAndConfirm, selectCluster } from './select-cluster.ts';
+import { clusterTitle, environmentName, givenName, selectCluster, selectToDiscard } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
 import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
@@ -63,8 +65,7 @@ async function starting(
   const tunnelProblem = tunnelWarning(await updateTunnel(running.stateDirectory));
   if (tunnelProblem !== undefined) session.warn(tunnelProblem);
   await whenRunning?.(running);
-  const dashboard = session.reports.dashboard(running.dashboardUrl);
-  if (dashboard !== undefined) session.print(`Dashboard: ${dashboard}`);
+  session.print(dashboardLine(running.dashboardUrl, session.isPrivate));
   // Last, and even with --quiet: the user's script is about to fail without these ports.
   const fix = await privilegedPortsFix(running.backend);
   if (fix !== undefined) process.stderr.write(`${fix}\n`);
@@ -184,7 +185,7 @@ export async function forkToDirectory(line: CommandLine, session: Session): Prom
     throw new ClusterError(
       'boot-failed',
       `a cluster already exists in ${stateDirectory}`,
-      `choose another directory, or delete that cluster with "coxswain cluster down --state-dir=${stateDirectory}"`,
+      `choose another directory, or delete that cluster with "coxswain cluster down --state-dir=${shellArgument(stateDirectory)}"`,
     );
   const copy = new LocalCluster(path.resolve(stateDirectory), session.host());
   const { apiPort = await freePort(), offline } = request.spec;
@@ -197,24 +198,25 @@ export async function forkToDirectory(line: CommandLine, session: Session): Prom
 }
 
 export async function start(line: CommandLine, session: Session): Promise<void> {
-  const changes = { ...specOfFlags(line, process.cwd()), driver: undefined };
-  const { name, cluster, clusters } = selectCluster(line, session, line.args[0]);
+  const changes: ClusterSpec = { ...specOfFlags(line, process.cwd()), driver: undefined };
+  const options = { recoversEtcd: line.boolean('recover-etcd') };
+  const losesData = options.recoversEtcd === true || changes.workers !== undefined;
+  const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData });
   if (name === undefined && cluster.creation === 'none' && line.text('driver') === undefined)
     throw new ClusterError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
-  const options = { recoversEtcd: line.boolean('recover-etcd') };
   await starting(session, name, () =>
     name === undefined ? cluster.start(options, changes) : clusters.start(name, changes, options),
   );
 }
 
 export async function reset(line: CommandLine, session: Session): Promise<void> {
-  const { name, cluster, clusters } = await selectAndConfirm(line, session, 'reset');
+  const { name, cluster, clusters } = selectToDiscard(line, session, 'reset');
   const force = forceOf(line);
   await starting(session, name, () => (name === undefined ? cluster.reset(force) : clusters.reset(name, force)));
 }
 
 export async function stop(line: CommandLine, session: Session): Promise<void> {
-  const selected = selectCluster(line, session, line.args[0]);
+  const selected = selectCluster(line, session, line.args[0], { losesData: forceOf(line).force });
   const { isForced } = await selected.cluster.stop(forceOf(line));
   if (isForced) session.warn('the nodes were powered off without waiting for pods, which may have lost unsaved data');
   session.print(`Stopped ${clusterTitle(selected)} and kept its data. Run "coxswain start" to start it again.`);
@@ -266,7 +268,7 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
   // An invalid name fails before anything is deleted.
   for (const name of names) clusters.directoryOf(name);
   if (!isAll && named.length === 0 && environmentName() === undefined) {
-    await confirmCluster(session, clusters, defaultName, 'delete');
+    requireIntendedCluster(clusters, { name: defaultName, stateDirectory: clusters.directoryOf(defaultName) });
   }
   const kubeconfig = pathFlag(line, 'kubeconfig');
   for (const name of names)

@@ -62,16 +62,12 @@ export const namedReports: Reports = {
     const seconds = session.host().progress.totalSeconds.toFixed(1);
     session.print(`The cluster${name === undefined ? '' : ` "${name}"`} is ready (${seconds} s).`);
   },
-  dashboard: (url) => url,
   upgraded: (seconds, version) =>
     version === undefined
       ? `Upgraded the cluster (${seconds} s).`
       : `The cluster runs Kubernetes ${version} (${seconds} s).`,
   restoreCommand: (file) => `coxswain create NAME --from ${shellArgument(file)}`,
 };
-
-/** The output of kind often ends up in the logs of CI, and the dashboard's URL has a token. */
-export const kindReports: Reports = { ...namedReports, dashboard: () => 'run "coxswain dashboard"' };
 
 /** Scripts parse these lines, so do not reword them. */
 export const directoryReports: Reports = {
@@ -86,7 +82,6 @@ export const directoryReports: Reports = {
       `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; ${kubectl} get pods -A`,
     );
   },
-  dashboard: (url) => url ?? 'run "coxswain dashboard"',
   upgraded: (seconds) => `upgraded in ${seconds} s`,
-  restoreCommand: (file) => `coxswain cluster up --from ${file}`,
+  restoreCommand: (file) => `coxswain cluster up --from ${shellArgument(file)}`,
 };

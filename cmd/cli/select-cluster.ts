@@ -1,11 +1,11 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
-import { confirmCluster } from './confirm-cluster.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
@@ -88,20 +88,25 @@ function select(line: CommandLine, session: Session, argument: string | undefine
 
 /**
  * Returns the existing cluster that a command applies to. If it had to choose among several, it says which one on the
- * standard error, unless `isQuiet` is set.
+ * standard error, unless `isQuiet` is set. With `losesData`, it throws unless that choice agrees with the kubeconfig.
  */
 export function selectCluster(
   line: CommandLine,
   session: Session,
   argument?: string,
-  { needsName = false, isQuiet = false } = {},
+  { needsName = false, isQuiet = false, losesData = false } = {},
 ): Selected {
   const rule: ImplicitRule = { usesDirectory: !needsName, name: (clusters) => clusters.impliedName() };
   const selected = select(line, session, argument, rule);
+  if (losesData && isImplicit(line, session, argument)) requireIntended(selected);
   if (!isQuiet && isImplicit(line, session, argument) && hasAlternative(selected)) {
     process.stderr.write(`Using ${clusterTitle(selected)}\n`);
   }
   return selected;
+}
+
+function requireIntended({ name, cluster, clusters }: Selected): void {
+  requireIntendedCluster(clusters, { name, stateDirectory: cluster.stateDirectory });
 }
 
 function hasAlternative({ name, clusters }: Selected): boolean {
@@ -110,16 +115,10 @@ function hasAlternative({ name, clusters }: Selected): boolean {
   return clusters.permanentNames().length > 1 || (current !== undefined && current.name !== name);
 }
 
-/** Like `selectCluster`, for a command that loses data. */
-export async function selectAndConfirm(
-  line: CommandLine,
-  session: Session,
-  command: keyof typeof destructiveRules,
-): Promise<Selected> {
+/** Like `selectCluster`, for a command that discards the state of a cluster. */
+export function selectToDiscard(line: CommandLine, session: Session, command: keyof typeof destructiveRules): Selected {
   const [argument] = line.args;
   const selected = select(line, session, argument, destructiveRules[command]);
-  if (selected.name !== undefined && isImplicit(line, session, argument)) {
-    await confirmCluster(session, selected.clusters, selected.name, command);
-  }
+  if (isImplicit(line, session, argument)) requireIntended(selected);
   return selected;
 }

@@ -24,7 +24,6 @@ export interface Installation {
 /** The lines whose wording differs between the CLI and `coxswain cluster`. */
 export interface Reports {
   running(session: Session, cluster: RunningCluster, name: string | undefined): void;
-  dashboard(url: string | undefined): string | undefined;
   upgraded(seconds: string, version: string | undefined): string;
   restoreCommand(file: string): string;
 }
@@ -49,6 +48,11 @@ export class Session {
     this.reports = reports;
     this.#output = output === 'none' ? undefined : process[output];
     this.#progress = new Progress(this.write, () => performance.now(), this.#output?.isTTY === true);
+  }
+
+  /** Whether the output goes to a person, and not to a log. Many CI services give their jobs a terminal. */
+  get isPrivate(): boolean {
+    return this.#output?.isTTY === true && !process.env['CI'];
   }
 
   readonly write = (text: string): void => {

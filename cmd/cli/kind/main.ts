@@ -5,7 +5,7 @@ import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { withClusterSelector } from '../../../pkg/cluster/named/fix-commands.ts';
 import { parseCommandLine, type CommandRow } from '../command-line.ts';
 import { commandHelp, twoColumns } from '../help.ts';
-import { kindReports } from '../reports.ts';
+import { namedReports } from '../reports.ts';
 import { Session } from '../session.ts';
 import { kindActions, kindVersion } from './actions.ts';
 import { kindCommands, type KindCommand } from './commands.ts';
@@ -84,7 +84,7 @@ async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Se
 export async function runKind(argv: readonly string[]): Promise<void> {
   let session: Session | undefined;
   try {
-    await run(argv, (isQuiet) => (session = new Session(kindReports, isQuiet ? 'none' : 'stderr')));
+    await run(argv, (isQuiet) => (session = new Session(namedReports, isQuiet ? 'none' : 'stderr')));
   } catch (err) {
     // The messages of these errors include their causes.
     const message = err instanceof ClusterError || err instanceof OptionError ? err.message : errorMessage(err);

@@ -32,6 +32,7 @@ import {
   kubeconfigFiles,
   kubeconfigTargets,
   updateKubeconfig,
+  type CurrentContext,
 } from './user-kubeconfig.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { lockHolder } from '../state/cluster-lock.ts';
@@ -106,15 +107,14 @@ export class NamedClusters {
     return this.names().filter((name) => this.#readableRecord(name)?.owner === undefined);
   }
 
-  /** Returns the cluster for a command without a name: the only one, that of the current context, or "default". */
+  /** Returns the cluster for a command without a name: that of the current context, the only one, or "default". */
   impliedName(): string {
     const [only, ...others] = this.permanentNames();
-    if (only !== undefined && others.length === 0) return only;
-    return this.current()?.name ?? defaultName;
+    return this.current()?.name ?? (only !== undefined && others.length === 0 ? only : defaultName);
   }
 
   /** Returns the current context, and its cluster if that is one of these. The user may have renamed the context. */
-  current(): { readonly context: string; readonly name: string | undefined } | undefined {
+  current(): { readonly context: CurrentContext; readonly name: string | undefined } | undefined {
     const context = currentContext(this.#host.env);
     if (context === undefined) return undefined;
     const hasEntry = (name: string): boolean => context.cluster === this.entryNames(name).cluster;
@@ -123,7 +123,7 @@ export class NamedClusters {
     const hasContext = (name: string): boolean =>
       [entryNames(name).context, this.entryNames(name).context].includes(context.name);
     const names = this.names();
-    return { context: context.name, name: names.find(hasEntry) ?? names.find(hasServer) ?? names.find(hasContext) };
+    return { context, name: names.find(hasEntry) ?? names.find(hasServer) ?? names.find(hasContext) };
   }
 
   /** Whether `coxswain kind` created this cluster. A fork has the nodes of its source, but is an ordinary cluster. */

@@ -33,16 +33,20 @@ export function kubeconfigTargets(env: Environment): readonly string[] {
 
 export interface CurrentContext {
   readonly name: string;
-  /** The name of the context's entry in `clusters`, and the URL in that entry. */
+  /** The name of the context's entry in `clusters`, and the URL and the embedded CA in that entry. */
   readonly cluster: unknown;
   readonly server: unknown;
+  readonly authority: unknown;
 }
 
-/** As in kubectl, the first file that has a value wins. Missing and damaged files are skipped. */
+/** Missing files are skipped. */
 export function currentContext(env: Environment): CurrentContext | undefined {
-  const configs = kubeconfigFiles(env)
-    .map((file) => attempt(() => readYaml(readTextFile(file))))
-    .filter(isJsonObject);
+  return contextOfKubeconfigs(kubeconfigFiles(env).flatMap((file) => attempt(() => readTextFile(file)) ?? []));
+}
+
+/** As in kubectl, the first kubeconfig that has a value wins. Damaged ones are skipped. */
+export function contextOfKubeconfigs(texts: readonly string[]): CurrentContext | undefined {
+  const configs = texts.map((text) => attempt(() => readYaml(text))).filter(isJsonObject);
   const entryField = (kind: string, entryName: unknown, field: string): unknown => {
     const entries = configs.flatMap((config) => jsonObjects(config[`${kind}s`]));
     const body = entries.find((entry) => entry['name'] === entryName)?.[kind];
@@ -51,7 +55,8 @@ export function currentContext(env: Environment): CurrentContext | undefined {
   const name = configs.map((config) => config['current-context']).find(Boolean);
   if (typeof name !== 'string') return undefined;
   const cluster = entryField('context', name, 'cluster');
-  return { name, cluster, server: entryField('cluster', cluster, 'server') };
+  const authority = entryField('cluster', cluster, 'certificate-authority-data');
+  return { name, cluster, server: entryField('cluster', cluster, 'server'), authority };
 }
 
 /** Resolves symbolic links, including one whose target does not exist yet. */

@@ -28,6 +28,11 @@ function portLine({ service, servicePort, protocol, kind, port, wanted, address,
   return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
 }
 
+/** The URL has a lasting token with an administrator's access, so only a private output gets it. */
+export function dashboardLine(url: string | undefined, isPrivate: boolean): string {
+  return `Dashboard: ${isPrivate && url !== undefined ? url : 'run "coxswain dashboard"'}`;
+}
+
 /** One line for each feature that nodes lack. */
 export function notices(nodes: readonly ClusterNode[]): string {
   const [common, ...others] = new Set(nodes.map(({ notice }) => notice));
@@ -54,6 +59,7 @@ export async function printStatus(
   cluster: LocalCluster,
   bundle: string,
   write: (text: string) => void,
+  isPrivate = false,
 ): Promise<boolean> {
   const backend = await cluster.open();
   const { state, nodes, dashboardUrl, exited = [] } = await backend.status();
@@ -76,7 +82,7 @@ export async function printStatus(
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
       cluster.spec.fastTimers ? 'Fast timers: on\n' : '',
-      dashboardUrl === undefined ? '' : `Dashboard: ${dashboardUrl}\n`,
+      dashboardUrl === undefined ? '' : `${dashboardLine(dashboardUrl, isPrivate)}\n`,
       tunnel.state === 'running' ? `Tunnel: ${cluster.spec.nodeNetwork}\n` : '',
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
       ...ports.map((port) => portLine({ ...port, service: hostnames.get(port.service) ?? port.service })),

@@ -22,7 +22,8 @@ test('"make demo" serves nginx from real containers on three nodes', async () =>
   const output = await make('demo', `PORT=${await freePort()}`);
   expect(output).not.toContain('simulated');
   expect(output.match(/ Ready .* containerd:\/\//g)).toHaveLength(3);
-  expect(output).toMatch(/^Dashboard: http/m);
+  expect(output).toMatch(/^Dashboard: run ".* dashboard/m);
+  expect(output).not.toContain('token=');
   const url = /^Response from (http:\/\/localhost:\d+\/): Welcome to nginx!$/m.exec(output)?.[1];
   if (url === undefined) throw new Error(`the demo printed no URL of nginx:\n${output}`);
   expect(await (await fetch(url)).text()).toContain('Welcome to nginx!');

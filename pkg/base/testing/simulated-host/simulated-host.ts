@@ -35,7 +35,7 @@ export class SimulatedHost {
   readonly network = new SimulatedNetwork(this.files);
   /** The standard input of the next command. */
   input = '';
-  /** Whether the standard input and error of the next command are a terminal. */
+  /** Whether the standard output and error of the next command are a terminal. */
   hasTerminal = false;
   program: Program = ({ argv }) => {
     this.record(`run ${argv.join(' ')}`);
@@ -135,7 +135,7 @@ export class SimulatedHost {
     const stdin = Readable.from([Buffer.from(this.input)]);
     this.input = '';
     setOnProcess({ stdin, stdout: output('|'), stderr: output('!'), exit, exitCode: 0 });
-    for (const stream of [process.stdin, process.stderr]) stream.isTTY = this.hasTerminal;
+    for (const stream of [process.stdout, process.stderr]) stream.isTTY = this.hasTerminal;
     this.hasTerminal = false;
     await main().catch((err: unknown) => {
       if (!hasExited) this.record(`throws ${errorMessage(err)}`);

@@ -69,7 +69,7 @@ function hostCommands(host: SimulatedHost): TranscriptCommands {
     unset: (names) => names.forEach((name) => delete process.env[name]),
     su: ([uid]) => (files.uid = Number(uid)),
     input: ([text = '']) => (host.input = text),
-    terminal: ([typed = '']) => Object.assign(host, { input: typed, hasTerminal: true }),
+    terminal: () => (host.hasTerminal = true),
     listen: ([port]) => network.serve(Number(port)),
     unlisten: ([port]) => network.stopServing(Number(port)),
   };
