@@ -1,4 +1,5 @@
 import { OptionError } from '../base/options.ts';
+import { shellArgument } from '../base/shell/quote.ts';
 import { SnapshotError } from './snapshot/member-state.ts';
 import { WalError } from './wal/errors.ts';
 
@@ -33,7 +34,7 @@ export async function openMemberFiles<T>(dataDirectory: string, open: () => Prom
     return await open();
   } catch (cause) {
     if (isDamagedData(cause)) {
-      cause.message += `; restore this member from the others, or run "coxswain etcdutl recover --data-dir=${dataDirectory}", which needs the directories of all members`;
+      cause.message += `; restore this member from the others, or run "coxswain etcdutl recover --data-dir=${shellArgument(dataDirectory)}", which needs the directories of all members`;
     }
     const reason = fileReasons[codeOf(cause)];
     const { path: file } = cause as NodeJS.ErrnoException;

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SystemClock } from '../base/clock.ts';
 import { errorCode } from '../base/errors.ts';
+import { shellQuote } from '../base/shell/quote.ts';
 import { untilAborted } from '../base/signals.ts';
 import { CredentialFiles } from '../client/credentials.ts';
 import { TlsTransport } from '../client/http2-transport.ts';
@@ -107,7 +108,7 @@ function recordingEvidence(
   const record = async (cluster: Recordable, index: number): Promise<string> => {
     try {
       const file = await addRecording(folder, title, index, await read(cluster));
-      return `To inspect the cluster, run: npx coxswain dashboard '${file}'`;
+      return `To inspect the cluster, run: npx coxswain dashboard ${shellQuote(file)}`;
     } catch (err) {
       return `Could not record the cluster: ${String(err)}`;
     }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
+import { shellArgument } from '../../base/shell/quote.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from '../checkpoint/contracts.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -89,7 +90,7 @@ function requireWritable(file: string): void {
     throw new ClusterError(
       'bad-file',
       `${directory} does not exist`,
-      `create it with "mkdir -p ${directory}", or choose another path`,
+      `create it with "mkdir -p ${shellArgument(directory)}", or choose another path`,
     );
   if (existsSync(file) && !statSync(file).isFile())
     throw new ClusterError('bad-file', `${file} is not a file`, 'specify the path of a regular file');
