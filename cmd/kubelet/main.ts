@@ -35,6 +35,7 @@ import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts'
 import type { PullingPod } from '../../pkg/kubelet/images/pull-identity.ts';
 import type { PullCredential } from '../../pkg/kubelet/images/pull-secrets.ts';
 import { ignoresSignal } from '../../pkg/kubelet/host/ignores-signal.ts';
+import { hasExited } from '../../pkg/kubelet/host/has-exited.ts';
 import { Kubelet } from '../../pkg/kubelet/kubelet.ts';
 import { certificateRotation, certifiedClientConfig } from '../../pkg/kubelet/node/client-certificate.ts';
 import {
@@ -86,6 +87,7 @@ type HostDeps = Pick<
   | 'missingCapabilities'
   | 'sendSignal'
   | 'ignoresSignal'
+  | 'hasExited'
   | 'subordinateIds'
   | 'mounter'
   | 'appArmor'
@@ -181,6 +183,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
       process.kill(pid, signal);
     },
     ignoresSignal,
+    hasExited,
     subordinateIds,
     mounter: new SystemMounter(),
     appArmor: hasAppArmor(),

@@ -124,6 +124,54 @@ test.each([
   expect(rig.pod('p')?.status.podIP).toBe('172.16.0.3');
 });
 
+/** Kills the sandbox's process. Starts in it then fail as they do in containerd, which reports its exit much later. */
+function killSandboxSlowly(sandboxId: string): void {
+  rig.runtime.pids.set(sandboxId, 100);
+  rig.exitedPids.add(100);
+  rig.clock.after(6000, () => rig.runtime.loseSandboxes());
+}
+
+function failStartsInDeadSandboxes(): void {
+  const startContainer = rig.runtime.startContainer.bind(rig.runtime);
+  jest.spyOn(rig.runtime, 'startContainer').mockImplementation(async (id) => {
+    await startContainer(id);
+    const container = rig.runtime.running.find((running) => running.id === id);
+    if (container === undefined || !rig.runtime.pids.has(container.sandboxId)) return;
+    Object.assign(container, { state: 'CONTAINER_EXITED', exitCode: 128, reason: 'StartError', startedAtNs: 0 });
+    throw new Error('namespace path: lstat /proc/100/ns/ipc: no such file or directory');
+  });
+}
+
+test.each([
+  ['a killed container', {}, 'p', 137],
+  ['a crashed container', {}, 'p', 1],
+  ['an init container', init, 'init', 137],
+])('the failed starts of %s in a dead sandbox do not count', async (_, spec, name, exitCode) => {
+  await run(spec, name);
+  failStartsInDeadSandboxes();
+  killSandboxSlowly(rig.runtime.named(name)[0]?.sandboxId ?? '');
+  rig.runtime.exit(name, exitCode);
+  await rig.advanceSeconds(8);
+  expect(rig.runtime.starts.length).toBeGreaterThan(2);
+  expect(statusOf(name)).toMatchObject({
+    restartCount: 1,
+    state: { running: {} },
+    lastState: { terminated: { exitCode } },
+  });
+});
+
+test('a pod with restartPolicy Never still runs if its sandbox dies before its first start', async () => {
+  const runPodSandbox = rig.runtime.runPodSandbox.bind(rig.runtime);
+  jest.spyOn(rig.runtime, 'runPodSandbox').mockImplementationOnce(async (config) => {
+    const id = await runPodSandbox(config);
+    killSandboxSlowly(id);
+    return id;
+  });
+  failStartsInDeadSandboxes();
+  await run({ restartPolicy: 'Never' });
+  expect(statusOf('p')?.restartCount).toBe(0);
+});
+
 test('a killed container restarts in its sandbox if that stays ready', async () => {
   await run({});
   rig.runtime.exit('p', 137);

@@ -246,6 +246,12 @@ export class CriClient {
     const image = readInfo(info?.['info'], 'image');
     return typeof image === 'string' ? image : '';
   }
+  /** Returns the PID of the sandbox's own process, or undefined if the runtime does not report one. */
+  async sandboxPid(id: string): Promise<number | undefined> {
+    const request = { pod_sandbox_id: id, verbose: true };
+    const { info } = await this.#query<PodSandboxStatusResponse>('PodSandboxStatus', request);
+    return readPid(info?.['info']);
+  }
   /** Returns the same array as before if all sandboxes are listed and none has changed. */
   async listPodSandboxes(labels: Readonly<Record<string, string>> = {}): Promise<readonly Sandbox[]> {
     return this.#list<ListPodSandboxResponse, Sandbox>(

@@ -33,10 +33,11 @@ import {
 import { podLogDirectory, sandboxConfig } from '../pod/sandbox-config.ts';
 import type { WaitingReason } from '../pod/container-status.ts';
 import type { HostImages } from '../images/host-images.ts';
-import { nextInstance } from '../logs/log-files.ts';
+import { nextInstance, removeLog } from '../logs/log-files.ts';
 import { linkLog } from '../logs/log-links.ts';
 import { assertNoBackoff } from './assert-no-backoff.ts';
 import { containerLogPath } from './container-config.ts';
+import { type DeadSandboxDeps, isSandboxDead } from './dead-sandbox.ts';
 import { killedContainers, settleDelayMs } from './killed-containers.ts';
 import type { PodResizer } from './pod-resizer.ts';
 import { resizeVolumes } from './resize-volumes.ts';
@@ -47,8 +48,9 @@ import { sandboxDelayMs } from './sandbox-delay.ts';
 import { StartError } from './start-error.ts';
 import type { UserNamespaces } from './user-namespaces.ts';
 
-export interface PodRuntimeDeps extends CreateContainerDeps {
+export interface PodRuntimeDeps extends CreateContainerDeps, DeadSandboxDeps {
   readonly cri: CreateContainerDeps['cri'] &
+    DeadSandboxDeps['cri'] &
     Pick<
       ContainerRuntime,
       'removeContainer' | 'removePodSandbox' | 'runPodSandbox' | 'startContainer' | 'stopPodSandbox'
@@ -307,6 +309,7 @@ export class PodRuntime {
       const handler = await runtimeHandler(pod, this.#deps.objects);
       const id = await this.#deps.gate.begin(pod, async () => this.#deps.cri.runPodSandbox(config, handler));
       startedPods.add();
+      this.#startRetries.delete(podUid(pod));
       return id;
     });
   }
@@ -383,11 +386,19 @@ export class PodRuntime {
         throw err;
       },
     );
+    const logFile = path.join(config.log_directory, containerLogPath(container.name, restartCount));
     try {
       if (pod.spec.hostUsers === false) await this.#deps.hostImages?.prepareForUserNamespace(id);
       await gate.run(pod, async () => cri.startContainer(id));
       startedContainers.add([type]);
     } catch (err) {
+      if (await isSandboxDead(this.#deps, sandboxId)) {
+        // The container is not at fault, so this attempt counts neither as a restart nor as a crash.
+        await removeLog(logFile);
+        await cri.removeContainer(id);
+        this.#backoff.forget(`${podUid(pod)}/${container.name}/`);
+        throw new StartError('ContainerCreating', "the pod's sandbox has exited", { cause: err });
+      }
       const message = containerErrorText(err);
       // With the id, the events of repeated attempts could not be combined.
       events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message.replaceAll(id, container.name)}`);
@@ -395,10 +406,7 @@ export class PodRuntime {
       throw new StartError('RunContainerError', message, { cause: err });
     }
     events.container(pod, container.name, 'Normal', 'Started', 'Container started');
-    await linkLog(this.#deps.logLinksDir, pod, container.name, {
-      id,
-      file: path.join(config.log_directory, containerLogPath(container.name, restartCount)),
-    });
+    await linkLog(this.#deps.logLinksDir, pod, container.name, { id, file: logFile });
     const postStart = container.lifecycle?.postStart;
     if (postStart !== undefined)
       await runPostStart(this.#deps, inputs, container, postStart, id, readySandbox(state)?.ips[0] ?? '127.0.0.1');

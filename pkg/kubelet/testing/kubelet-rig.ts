@@ -75,6 +75,8 @@ export class KubeletRig {
   cpus: readonly LogicalCpu[] = [0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 }));
   /** The subordinate IDs for pods. */
   subordinateIds: IdRange | undefined;
+  /** The processes that have exited, whatever the runtime reports. */
+  readonly exitedPids = new Set<number>();
   /** Network counters by PID. */
   readonly networks = new Map<number | 'self', readonly NetworkCounters[]>();
   systemCgroups: SystemCgroupNames = {};
@@ -195,6 +197,7 @@ export class KubeletRig {
       slices: this.slices,
       sendSignal: () => undefined,
       ignoresSignal: () => Promise.resolve(false),
+      hasExited: async (pid) => this.exitedPids.has(pid),
       subordinateIds: async () => Promise.resolve(this.subordinateIds),
       cri: faultyRun === undefined ? this.runtime : faultyRuntime(this.runtime, faultyRun),
       snapshots: {

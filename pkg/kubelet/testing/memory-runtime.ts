@@ -46,7 +46,7 @@ export class MemoryRuntime implements ContainerRuntime {
   memoryUsageBytes = 0;
   /** The exit codes of commands, by container name. */
   readonly exitCodes = new Map<string, number>();
-  /** The process ids that the runtime reports, by container name. */
+  /** The process ids that the runtime reports, by container name or sandbox ID. */
   readonly pids = new Map<string, number>();
   /** Names of containers that ignore a stop request until `exit` is called. */
   readonly busy = new Set<string>();
@@ -183,6 +183,9 @@ export class MemoryRuntime implements ContainerRuntime {
   }
   sandboxImage(): Promise<string> {
     return this.#call('sandboxImage', () => 'registry.k8s.io/pause:3.10');
+  }
+  sandboxPid(id: string): Promise<number | undefined> {
+    return this.#call('sandboxPid', () => this.pids.get(id));
   }
   listPodSandboxes(labels: Labels = {}): Promise<readonly Sandbox[]> {
     return this.#call('listPodSandboxes', () => matching(this.#sandboxes, labels));

@@ -47,6 +47,7 @@ export interface KubeletDeps extends ServiceDependencies {
   readonly slices: SliceUnits | undefined;
   readonly sendSignal: (pid: number, signal: number) => void;
   readonly ignoresSignal: (pid: number, signal: number) => Promise<boolean>;
+  readonly hasExited: (pid: number) => Promise<boolean>;
   /** The subordinate IDs for pods with user namespaces, if the administrator has configured them. */
   readonly subordinateIds: () => Promise<IdRange | undefined>;
   /** The number of user IDs, starting at 0, that exist in the kubelet's user namespace. */

@@ -109,7 +109,6 @@ export interface PodRow {
       readonly containerID?: string;
       readonly ready: boolean;
       readonly state?: { readonly waiting?: { readonly reason: string } };
-      readonly lastState?: { readonly terminated?: { readonly reason: string } };
     }[];
   };
 }

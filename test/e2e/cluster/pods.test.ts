@@ -69,10 +69,7 @@ test('a pod whose sandbox exits gets a new address and can be deleted', async ()
     () => get('page'),
     ({ status }) => status.podIP !== before.status.podIP && status.containerStatuses?.[0]?.ready === true,
   );
-  // With a busy disk, containerd can report the sandbox's exit seconds after the container's. A start in between fails.
-  const [main] = after.status.containerStatuses ?? [];
-  const hasFailedStart = main?.lastState?.terminated?.reason === 'StartError';
-  expect(main?.restartCount).toBe(hasFailedStart ? 2 : 1);
+  expect(after.status.containerStatuses?.[0]?.restartCount).toBe(1);
   await kubectl('delete', 'pod', 'page', ...inside, '--timeout=30s');
 });
 
