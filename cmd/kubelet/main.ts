@@ -36,6 +36,7 @@ import type { PullingPod } from '../../pkg/kubelet/images/pull-identity.ts';
 import type { PullCredential } from '../../pkg/kubelet/images/pull-secrets.ts';
 import { ignoresSignal } from '../../pkg/kubelet/host/ignores-signal.ts';
 import { hasExited } from '../../pkg/kubelet/host/has-exited.ts';
+import { listeningPorts } from '../../pkg/kubelet/host/listening-ports.ts';
 import { Kubelet } from '../../pkg/kubelet/kubelet.ts';
 import { certificateRotation, certifiedClientConfig } from '../../pkg/kubelet/node/client-certificate.ts';
 import {
@@ -88,6 +89,7 @@ type HostDeps = Pick<
   | 'sendSignal'
   | 'ignoresSignal'
   | 'hasExited'
+  | 'listeningPorts'
   | 'subordinateIds'
   | 'mounter'
   | 'appArmor'
@@ -184,6 +186,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     },
     ignoresSignal,
     hasExited,
+    listeningPorts,
     subordinateIds,
     mounter: new SystemMounter(),
     appArmor: hasAppArmor(),

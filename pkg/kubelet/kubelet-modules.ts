@@ -36,6 +36,7 @@ import { runningContainers } from './pod/runtime-state.ts';
 import { swapShareBytes } from './pod/swap.ts';
 import { Prober } from './probes/prober.ts';
 import { runProbe } from './probes/run-probe.ts';
+import { listensOn } from './probes/serving-ports.ts';
 import { ContainerKiller } from './runtime/container-killer.ts';
 import { ignoresStopSignal } from './runtime/ignores-stop-signal.ts';
 import { PodResizer } from './runtime/pod-resizer.ts';
@@ -160,6 +161,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
   const prober = new Prober({
     ...deps,
     runProbe: (probe, target) => runProbe({ cri, clock, version: settings.features.version }, probe, target),
+    listensOn: (ports, { containerId }) => listensOn(deps, ports, containerId),
     events,
     hostIp,
     onChange: triggers.probeChanged,

@@ -33,6 +33,16 @@ async function inTime<T>(work: Promise<T>, { clock }: ProbeContext, probe: Probe
   return Promise.race([work, timer]).finally(() => over.abort(new Error('probe finished')));
 }
 
+/** Whether a TCP probe of each port would succeed. */
+export async function simulateListeners(
+  context: ProbeContext,
+  ports: readonly number[],
+  target: ProbeTarget,
+): Promise<boolean> {
+  const results = await Promise.all(ports.map((port) => simulateProbe(context, { tcpSocket: { port } }, target)));
+  return results.every(({ outcome }) => outcome === 'success');
+}
+
 async function execProbe(
   context: ProbeContext,
   probe: Probe,

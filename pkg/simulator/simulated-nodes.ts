@@ -26,7 +26,7 @@ import { type MeasuredCluster, metricsObjects } from './resource-metrics.ts';
 import { nodeAllocatable, type NodeIdentity, nodeIdentities, readyNodeStatus } from './node-status.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 import { createImageRegistry } from './image-registry.ts';
-import { simulateProbe } from './run-probe.ts';
+import { simulateListeners, simulateProbe } from './run-probe.ts';
 import type { HttpHandler } from './http.ts';
 
 const heartbeatMs = 10_000;
@@ -210,6 +210,8 @@ export class SimulatedNodes implements Runnable {
         hostIp: () => ip,
         onChange: enqueue,
         runProbe: (probe, target) => simulateProbe({ container, handler: handlerAt, clock, version }, probe, target),
+        listensOn: (ports, target) =>
+          simulateListeners({ container, handler: handlerAt, clock, version }, ports, target),
       }),
       facts: (podIps) => ({ nodeName: name, hostIps: [ip], podIps, allocatable: nodeAllocatable }),
       network: (pod) => podNetwork(this.#view, pod),

@@ -46,7 +46,8 @@ describe.each([
     ['handles', 'trap "trap - TERM; sleep 3; exit 7" TERM; touch /started; sleep 9999 & wait', '7'],
   ])('starts and stops a container that %s its stop signal', async (name, script, exitCode) => {
     const probe = { exec: { command: ['cat', '/started'] }, initialDelaySeconds: 3600, periodSeconds: 3600 };
-    await createPod(name, podSpec(`sleep 1; ${script}`, { startupProbe: probe, readinessProbe: probe }));
+    const container = { startupProbe: probe, readinessProbe: probe, ports: [{ containerPort: 80 }] };
+    await createPod(name, podSpec(`sleep 1; httpd; ${script}`, container));
     await waitFor(`pod/${name}`, 'condition=Ready');
     await coxswain(`kubectl delete pod ${name} --wait=false`);
     await waitFor(`pod/${name}`, 'jsonpath={.status.phase}=Failed');

@@ -9,7 +9,7 @@ import { Prober } from './prober.ts';
 function start(probes: Partial<Container>, { count = 1, probeMs = 0, fastTimers = false } = {}) {
   const deps = new VirtualDependencies();
   const { clock } = deps;
-  const program = { isHealthy: false };
+  const program = { isHealthy: false, openPorts: [80] };
   const attempts: { id: string; atMs: number }[] = [];
   const startMs = clock.nowMs();
   const runProbe = async (_: unknown, { containerId }: { containerId: string }) => {
@@ -17,12 +17,13 @@ function start(probes: Partial<Container>, { count = 1, probeMs = 0, fastTimers 
     if (probeMs > 0) await sleep(clock, probeMs);
     return { outcome: program.isHealthy ? 'success' : 'failure', output: '' };
   };
+  const listensOn = async (ports: number[]) => ports.every((port) => program.openPorts.includes(port));
   const events = { container: jest.fn() };
   const prober = new Prober(
-    stub({ ...deps, fastTimers, runProbe, events, hostIp: () => '192.0.2.1', onChange: jest.fn() }),
+    stub({ ...deps, fastTimers, runProbe, listensOn, events, hostIp: () => '192.0.2.1', onChange: jest.fn() }),
   );
   const names = Array.from({ length: count }, (_, index) => String(index));
-  const pod = webPod({ containers: names.map((name) => ({ name, ...probes })) });
+  const pod = webPod({ containers: names.map((name) => ({ name, ports: [{ containerPort: 80 }], ...probes })) });
   const containers = names.map((name) => ({ id: name, name, state: 'CONTAINER_RUNNING', startedAtNs: startMs * 1e6 }));
   const follow = (isEnding: boolean) => prober.follow(pod, stub({ containers, sandboxes: [] }), () => ({}), isEnding);
   follow(false);
@@ -142,5 +143,53 @@ describe('with fast timers', () => {
     expect(prober.ready('0')).toBe(false);
     await clock.advanceAsync(1);
     expect(prober.ready('0')).toBe(true);
+  });
+});
+
+describe.each([false, true])('with fastTimers %s', (fastTimers) => {
+  const command = { exec: {}, periodSeconds: 30 };
+  const database = [{ containerPort: 5432 }];
+  const operator = [{ containerPort: 80, name: 'health' }, { containerPort: 9443 }];
+
+  test.each<[string, Partial<Container>]>([
+    ['a readiness command', { readinessProbe: command, ports: database }],
+    ['a readiness command without ports', { readinessProbe: command, ports: [] }],
+    [
+      'a readiness command with a UDP port',
+      { readinessProbe: command, ports: [{ containerPort: 80, protocol: 'UDP' }] },
+    ],
+    ['a delayed readiness command', { readinessProbe: { ...command, initialDelaySeconds: 20 }, ports: database }],
+    ['a startup command', { startupProbe: command, ports: database }],
+    ['a startup command without ports', { startupProbe: command, ports: [] }],
+    ['a delayed startup command', { startupProbe: { ...command, initialDelaySeconds: 9 }, ports: database }],
+    [
+      'a request to another port',
+      { readinessProbe: { httpGet: { port: 'health' }, periodSeconds: 30 }, ports: operator },
+    ],
+  ])('%s counts only on the regular schedule until the declared ports are open', async (_, container) => {
+    const { clock, program, prober } = start(container, { fastTimers });
+    const isReady = () => prober.started('0') && prober.ready('0');
+    await clock.advanceAsync(8000);
+    program.isHealthy = true;
+    await clock.advanceAsync(11_000);
+    expect(isReady()).toBe(false);
+    await clock.advanceAsync(31_000);
+    expect(isReady()).toBe(true);
+  });
+
+  test('a command succeeds early once the declared port is open', async () => {
+    const { clock, program, prober } = start({ readinessProbe: command, ports: database }, { fastTimers });
+    await clock.advanceAsync(2000);
+    program.isHealthy = true;
+    await clock.advanceAsync(2000);
+    program.openPorts.push(5432);
+    await clock.advanceAsync(400);
+    expect(prober.ready('0')).toBe(true);
+  });
+
+  test('a command without ports runs no more often than upstream runs it', async () => {
+    const { clock, attempts } = start({ readinessProbe: command, ports: [] }, { fastTimers });
+    await clock.advanceAsync(40_000);
+    expect(attempts.map(({ atMs }) => atMs)).toEqual([0, 1000, 31_000]);
   });
 });

@@ -37,6 +37,7 @@ class Rig {
     this.prober = new Prober({
       runProbe: (probe, target) =>
         runProbe({ cri: { execSync }, clock: this.clock, version: defaultKubernetesVersion }, probe, target),
+      listensOn: async () => true,
       clock: this.clock,
       random: new SeededRandom(1),
       events,
@@ -47,7 +48,7 @@ class Rig {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { namespace: 'x', name: 'p', uid: 'u' },
-      spec: { containers: [{ name: 'c', image: 'i', ...probes }] },
+      spec: { containers: [{ name: 'c', image: 'i', ports: [{ containerPort: 80 }], ...probes }] },
       status: {},
     };
   }

@@ -10,9 +10,13 @@ import type { PodEvents } from '../contracts/events.ts';
 import { AdditionalProbes } from './additional-probes.ts';
 import type { ProbeResult } from './http-probe.ts';
 import type { ProbeTarget } from './run-probe.ts';
+import { portsBeforeEarlySuccess } from './serving-ports.ts';
 
 /** Runs one probe once. Never rejects. */
 type RunProbe = (probe: Probe, target: ProbeTarget) => Promise<ProbeResult>;
+
+/** Whether other pods can reach the container on all these TCP ports. Never rejects. */
+type ListensOn = (ports: readonly number[], target: ProbeTarget) => Promise<boolean>;
 
 type ProbeKind = 'startup' | 'liveness' | 'readiness';
 const kinds: readonly ProbeKind[] = ['startup', 'liveness', 'readiness'];
@@ -25,6 +29,7 @@ const kindNames: Readonly<Record<ProbeKind, string>> = {
 const attemptsMax = 3;
 /** Upstream notices a new container within this time, and then runs its readiness probe. */
 const readinessRetryMs = 1000;
+const notServing: ProbeResult = { outcome: 'failure', output: 'the container does not serve yet' };
 
 /** The number of times that a running container's probe had a given result. */
 export interface ProbeCount {
@@ -103,9 +108,12 @@ interface Watched extends ContainerProbe {
  *
  * With `fastTimers`, startup probes have additional attempts too, and both kinds run during their initial delay. Their
  * failures count only from the time at which they would count without the setting.
+ *
+ * An attempt that upstream would not make succeeds only if the container also serves. See `serving-ports.ts`.
  */
 export class Prober implements ProbeVerdicts {
   readonly #runProbe: RunProbe;
+  readonly #listensOn: ListensOn;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #events: PodEvents;
@@ -119,6 +127,7 @@ export class Prober implements ProbeVerdicts {
   readonly #fastTimers: boolean;
   constructor(deps: {
     readonly runProbe: RunProbe;
+    readonly listensOn: ListensOn;
     readonly clock: Clock;
     readonly random: Random;
     readonly events: PodEvents;
@@ -127,6 +136,7 @@ export class Prober implements ProbeVerdicts {
     readonly fastTimers?: boolean;
   }) {
     this.#runProbe = deps.runProbe;
+    this.#listensOn = deps.listensOn;
     this.#clock = deps.clock;
     this.#random = deps.random;
     this.#events = deps.events;
@@ -260,7 +270,8 @@ export class Prober implements ProbeVerdicts {
     else this.#scheduleFirst(watched);
   }
 
-  #allowsAdditional({ kind, probe }: ContainerProbe): boolean {
+  #allowsAdditional({ kind, probe, container }: ContainerProbe): boolean {
+    if (portsBeforeEarlySuccess(probe, container) === undefined) return false;
     if (kind === 'startup') return this.#fastTimers;
     return kind === 'readiness' && (probe.successThreshold ?? 1) === 1;
   }
@@ -309,15 +320,17 @@ export class Prober implements ProbeVerdicts {
     const periodMs = (watched.probe.periodSeconds ?? 10) * 1000;
     // Other probes are scheduled when the container has started.
     if (watched.kind !== 'startup' && !this.started(watched.containerId)) return;
-    const isEarly =
-      watched.isEarly || (this.#fastTimers && watched.kind === 'readiness' && this.#initialDelayMs(watched) > 0);
+    // Upstream also runs a readiness probe at once, unless it has an initial delay.
+    const isAheadOfUpstream =
+      watched.kind === 'readiness' ? this.#fastTimers && this.#initialDelayMs(watched) > 0 : watched.isEarly;
+    const isEarly = watched.isEarly || isAheadOfUpstream;
     Object.assign(watched, { timer: undefined, isEarly: false });
     if (watched.tickMs === 0) watched.tickMs = this.#clock.monotonicMs() + periodMs;
     // As upstream, a probe never runs twice at the same time.
     if (watched.additionalAttempt !== undefined) await watched.additionalAttempt;
     if (watched.kind === 'startup' && watched.verdict === 'success') return;
     const startMs = this.#clock.monotonicMs();
-    const result = await this.#attempt(watched);
+    const result = await (isAheadOfUpstream ? this.#attemptEarly(watched) : this.#attempt(watched));
     if (watched.stopped) return;
     if (watched.wantsAdditional && !isSuccess(result)) this.#beginAdditional(watched);
     if (isEarly && !isSuccess(result)) return this.#retryEarlyFailure(watched, periodMs);
@@ -355,7 +368,7 @@ export class Prober implements ProbeVerdicts {
   async #attemptAdditional(watched: Watched): Promise<void> {
     const isRegularRunning = watched.timer === undefined;
     if (isRegularRunning) return;
-    watched.additionalAttempt = this.#runProbe(watched.probe, watched);
+    watched.additionalAttempt = this.#attemptEarly(watched);
     const result = await watched.additionalAttempt;
     watched.additionalAttempt = undefined;
     if (watched.stopped || !isSuccess(result)) return;
@@ -383,6 +396,14 @@ export class Prober implements ProbeVerdicts {
     for (let i = 0; i < attemptsMax && result.outcome === 'unknown' && !watched.stopped; i++)
       result = await this.#runProbe(watched.probe, watched);
     return result;
+  }
+
+  async #attemptEarly(watched: Watched): Promise<ProbeResult> {
+    const ports = portsBeforeEarlySuccess(watched.probe, watched.container);
+    if (ports === undefined) return notServing;
+    const result = await this.#runProbe(watched.probe, watched);
+    if (!isSuccess(result) || ports.length === 0) return result;
+    return (await this.#listensOn(ports, watched)) ? result : notServing;
   }
 
   #recordOutcome(watched: Watched, outcome: 'success' | 'failure'): void {

@@ -198,6 +198,7 @@ export class KubeletRig {
       sendSignal: () => undefined,
       ignoresSignal: () => Promise.resolve(false),
       hasExited: async (pid) => this.exitedPids.has(pid),
+      listeningPorts: async () => new Set(),
       subordinateIds: async () => Promise.resolve(this.subordinateIds),
       cri: faultyRun === undefined ? this.runtime : faultyRuntime(this.runtime, faultyRun),
       snapshots: {

@@ -48,6 +48,8 @@ export interface KubeletDeps extends ServiceDependencies {
   readonly sendSignal: (pid: number, signal: number) => void;
   readonly ignoresSignal: (pid: number, signal: number) => Promise<boolean>;
   readonly hasExited: (pid: number) => Promise<boolean>;
+  /** Returns the TCP ports that other pods can reach in the network namespace of a process. */
+  readonly listeningPorts: (pid: number) => Promise<ReadonlySet<number>>;
   /** The subordinate IDs for pods with user namespaces, if the administrator has configured them. */
   readonly subordinateIds: () => Promise<IdRange | undefined>;
   /** The number of user IDs, starting at 0, that exist in the kubelet's user namespace. */

@@ -19,7 +19,9 @@ const pod = {
   metadata: { name: 'sleeps' },
   spec: {
     terminationGracePeriodSeconds: 3600,
-    containers: [{ name: 'main', image: 'busybox', command: ['sleep', '9999'], readinessProbe }],
+    containers: [
+      { name: 'main', image: 'busybox', command: ['httpd', '-f'], ports: [{ containerPort: 80 }], readinessProbe },
+    ],
   },
 };
 
