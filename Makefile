@@ -144,7 +144,7 @@ lint: node_modules ## Check formatting and run the linter
 
 fix-lint: node_modules ## Format the sources and apply the linter's fixes
 	@npx oxlint --fix pkg cmd test deploy proto
-	@npx biome format --write .
+	@npm run --silent format
 
 structure: node_modules ## Check import layers, cycles, file names and file sizes
 

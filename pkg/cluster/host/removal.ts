@@ -18,6 +18,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { otherClusterEntries } from './admin-kubeconfig.ts';
 import { isRoot, newUserNamespaceFlags } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
+import { hasLockedDirectory } from './locked-directories.ts';
 import { mountPoints } from './mount-points.ts';
 import { runCommand } from './run-command.ts';
 import { isOwnKubeconfig, isSharedLink, namesIn } from './state-directory.ts';
@@ -163,6 +164,12 @@ async function clusterEntries(stateDirectory: string, scope: RemovalScope): Prom
   return entries;
 }
 
+/** Returns what would keep "rm -r" from removing the cache of a deleted cluster. All of it can be built again. */
+async function lockedCacheEntries(stateDirectory: string): Promise<readonly string[]> {
+  if (isRoot() || process.platform !== 'linux') return [];
+  return (await ownedEntries(stateDirectory, 'cache')).filter(hasLockedDirectory);
+}
+
 /** Throws if `removeClusterFiles` would, so that a cluster that cannot be deleted keeps running. */
 export async function checkRemovable(stateDirectory: string, scope: RemovalScope): Promise<void> {
   requireUnmounted(...(await clusterEntries(stateDirectory, scope)));
@@ -170,7 +177,8 @@ export async function checkRemovable(stateDirectory: string, scope: RemovalScope
 
 /** Removes the files of a cluster whose nodes no longer run, except for its lock and its records. */
 export async function removeClusterFiles(stateDirectory: string, scope: RemovalScope): Promise<void> {
-  const entries = await clusterEntries(stateDirectory, scope);
+  const entries = [...(await clusterEntries(stateDirectory, scope))];
+  if (scope === 'nodes') entries.push(...(await lockedCacheEntries(stateDirectory)));
   requireUnmounted(...entries);
   for (const entry of entries) await removePath(entry);
   for (const name of subdirectoriesOf(scope)) await removeEmpty(ownedDirectories[name].path.pathIn(stateDirectory));

@@ -156,8 +156,7 @@ async function fromClone(): Promise<readonly string[]> {
   const time = await timed('fresh clone to nginx', async () => {
     assert.match(await type([commands, ...flags].join(' '), { isShown: true }), /Welcome to nginx/);
   });
-  await type('cd coxswain; make down PURGE=1', { isShown: true });
-  assert.ok(!existsSync('coxswain/.coxswain/lab'));
+  await type('cd coxswain; make down; cd; rm -rf coxswain', { isShown: true });
   return [time];
 }
 

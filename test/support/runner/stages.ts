@@ -70,7 +70,7 @@ export const testStages: readonly Stage[] = [
     needs: ['linux', 'curl', 'docker'],
   }),
   check('types', tsc('tsconfig.json')),
-  check('format', node('node_modules/@biomejs/biome/bin/biome', 'format', '.')),
+  check('format', ['npm', 'run', '--silent', 'check-format']),
   { name: 'quick-unit', ...withExtraWorkers(0, jestProject('unit', except(longUnitFiles))), needs: [] },
   {
     name: 'processes',

@@ -12,6 +12,7 @@ import { snapshotsInRoot } from '../shared-layers/layer-store.ts';
 import { withTemporaryDaemon, type RunBesideDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { inParallel } from '../../host/in-parallel.ts';
+import { listDirectory } from '../../host/proc.ts';
 
 export interface ImportOptions {
   readonly layout: string;
@@ -86,6 +87,12 @@ export async function withTemporaryContainerd(
   await withTemporaryDaemon(daemon, (run, socketFromHere) => use({ root, socket: socketFromHere, run }));
 }
 
+/** The kernel leaves these with the mode 000, so their owner can neither read nor remove them. No mount needs them. */
+function overlayScratchDirectories(root: string): readonly string[] {
+  const snapshots = path.join(root, snapshotsInRoot);
+  return listDirectory(snapshots).map((id) => path.join(snapshots, id, 'work/work'));
+}
+
 /** Imports and unpacks images into the containerd root `directory/root`. */
 export async function importImages(directory: string, options: ImportOptions): Promise<void> {
   const { images = layoutImages(options.layout), originals } = options;
@@ -101,6 +108,7 @@ export async function importImages(directory: string, options: ImportOptions): P
       const problem = `containerd did not unpack ${unusable.join(', ')}; its log is ${logFileIn(directory)}`;
       throw new ClusterError('command-failed', problem, 'check that the disk has 2 GB free');
     }
+    await run(['rm', '-rf', '--', ...overlayScratchDirectories(root)]);
   });
   await shareBlobs(layout, root);
   if (originals !== undefined) await linkDuplicates([path.join(root, snapshotsInRoot)], originals);
