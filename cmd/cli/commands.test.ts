@@ -64,14 +64,17 @@ async function setUp(): Promise<TranscriptCommands> {
     coxswain,
     kind: (args) => coxswain(['kind', ...args]),
     docker: (args) => coxswain(['kind', '__docker', '/usr/bin/docker', ...args]),
-    library: ([options = '']) =>
+    library: ([options = '', action]) =>
       host.run(async () => {
         const { startCluster } = await import('../../pkg/cluster/start-cluster.ts');
+        const emitWarning = (text: unknown): void => host.record(`emitWarning ${String(text)}`);
+        jest.spyOn(process, 'emitWarning').mockImplementation(emitWarning);
         const cluster = await startCluster({
           ...(JSON.parse(options) as object),
           onProgress: (text) => process.stdout.write(text),
         });
         host.record(`started ${cluster.nodes.length} nodes for ${cluster.kubeconfigFile}`);
+        if (action === 'snapshot') await cluster.snapshot();
         await cluster.stop({ purge: true });
       }),
     'fail-next': ([call]) => (backends.failing = call),
@@ -81,7 +84,7 @@ async function setUp(): Promise<TranscriptCommands> {
   };
 }
 
-testTranscripts(directory, { host, setUp, masks: installationMasks });
+testTranscripts(directory, { host, setUp, masks: [...installationMasks, [/snapshot-[\da-f]{12}/g, 'snapshot-ID']] });
 
 /** Returns the command, or those of its flags, that no transcript runs. */
 function untested(command: string, flags: CommandRow['flags']): readonly string[] {

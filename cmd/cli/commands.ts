@@ -112,6 +112,7 @@ export const commands = {
   fork: {
     group: clusters,
     summary: 'Create a copy of a running cluster',
+    details: 'The copy inherits only read-only mounts, so that it cannot change the files of its source.',
     usage: '[NAME] NEW-NAME',
     completes: 'cluster',
     argumentsMax: 2,
@@ -121,6 +122,7 @@ export const commands = {
         ...flag,
         description: 'Publish the API server on this port of 127.0.0.1. Default: a free port.',
       })),
+      ...settingFlags('new', (row) => row.name === 'mounts'),
       kubeconfig,
       retain,
     ],

@@ -7,13 +7,12 @@ import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { withMountedDirectories } from '../../pkg/cluster/host/host-paths.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { createTemporaryCluster, temporaryClusterName } from '../../pkg/cluster/named/temporary-cluster.ts';
-import { checkRestorable } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { kubeconfigOf } from '../../pkg/cluster/state/layout.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { onInterruption } from './interruption.ts';
 import { readRequest, rejectReserved } from './lifecycle.ts';
-import { namedReports, reportDriver } from './reports.ts';
+import { namedReports, reportDriver, reportPrivilegedPorts } from './reports.ts';
 import { givenName } from './select-cluster.ts';
 import { Session } from './session.ts';
 
@@ -64,7 +63,6 @@ export async function createTemporary(line: CommandLine): Promise<void> {
   // Parallel test files share their config file and their environment, so the name comes from neither.
   const name = givenName(line, line.args[0]) ?? temporaryClusterName();
   rejectReserved(name);
-  if (from !== undefined) checkRestorable({ ...spec, kindName: undefined });
   const stateDirectory = new NamedClusters(session.host()).directoryOf(name);
   const choice = await chooseDriver({ ...spec, from }, stateDirectory);
   session.selector = { name };
@@ -79,6 +77,7 @@ export async function createTemporary(line: CommandLine): Promise<void> {
       throw signal.aborted ? endedEarlyError() : err;
     });
     session.reports.running(session, cluster, name);
+    await reportPrivilegedPorts(cluster);
     process.stdout.write(`${readyLine(name, kubeconfigOf(stateDirectory), isJson)}\n`);
     await aborted(signal);
     await cluster.remove();

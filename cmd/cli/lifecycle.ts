@@ -8,13 +8,11 @@ import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pod
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
-import { privilegedPortsFix } from '../../pkg/cluster/lifecycle/host-ports.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
 import { dashboardLine } from '../../pkg/cluster/operations/print-status.ts';
 import {
-  checkRestorable,
   checkSpec,
   withChanges,
   type ClusterConfig,
@@ -27,7 +25,7 @@ import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
 import { tunnelWarning, updateTunnel } from '../../pkg/cluster/tunnel/tunnel.ts';
 import type { CommandLine } from './command-line.ts';
 import { onInterruption } from './interruption.ts';
-import { giveKubeconfigToUser, giveToUser, reportDriver } from './reports.ts';
+import { giveKubeconfigToUser, giveToUser, reportDriver, reportPrivilegedPorts } from './reports.ts';
 import { clusterTitle, environmentName, givenName, selectCluster, selectToDiscard } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
@@ -66,9 +64,7 @@ async function starting(
   if (tunnelProblem !== undefined) session.warn(tunnelProblem);
   await whenRunning?.(running);
   session.print(dashboardLine(running.dashboardUrl, session.isPrivate));
-  // Last, and even with --quiet: the user's script is about to fail without these ports.
-  const fix = await privilegedPortsFix(running.backend);
-  if (fix !== undefined) process.stderr.write(`${fix}\n`);
+  await reportPrivilegedPorts(running);
 }
 
 /** Creates a named cluster with `create`, and says how to use it. */
@@ -128,7 +124,6 @@ export async function createNamed(
   whenCreated?: () => Promise<void>,
 ): Promise<void> {
   const { name, spec, from } = request;
-  if (from !== undefined) checkRestorable({ ...spec, kindName: undefined });
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);
@@ -175,7 +170,7 @@ export async function fork(line: CommandLine, session: Session): Promise<void> {
   rejectReserved(name);
   const { cluster, clusters } = selectCluster(line, session, line.args.at(-2));
   const { spec, kubeconfig } = await readRequest(line, session);
-  await creating(line, session, { name, kubeconfig }, (options) => clusters.fork(cluster, name, spec.apiPort, options));
+  await creating(line, session, { name, kubeconfig }, (options) => clusters.fork(cluster, name, spec, options));
 }
 
 export async function forkToDirectory(line: CommandLine, session: Session): Promise<void> {

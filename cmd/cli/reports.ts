@@ -1,5 +1,6 @@
 import { chownSync } from 'node:fs';
 import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster/settings/cluster-spec.ts';
+import { privilegedPortsFix } from '../../pkg/cluster/lifecycle/host-ports.ts';
 import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
 import { protectStateDirectory } from '../../pkg/cluster/host/private-state.ts';
@@ -10,7 +11,7 @@ import { driverTraits } from '../../pkg/cluster/contracts/driver-features.ts';
 import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import type { DriverChoice } from '../../pkg/cluster/backends/drivers.ts';
+import { hostWarnings, type DriverChoice } from '../../pkg/cluster/backends/drivers.ts';
 import { kubeconfigOf } from '../../pkg/cluster/state/layout.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {
@@ -21,12 +22,13 @@ export function driverTitle(driver: DriverChoice['driver']): string {
 /** The commands whose checks of the host have already said what the nodes lack. */
 const warnedOfNodes = new WeakSet<Session>();
 
-export function reportDriver(session: Session, { driver, checks, skipped }: DriverChoice, request: ClusterSpec): void {
+export function reportDriver(session: Session, choice: DriverChoice, request: ClusterSpec): void {
+  const { driver, checks, skipped } = choice;
   for (const reason of skipped) session.print(`Skipping driver ${reason}`);
   session.print(`Using driver ${driverTitle(driver)}`);
   if (request.driver === undefined) ignoredSettings({ ...request, driver }).forEach(session.warn);
+  hostWarnings(choice).forEach(session.warn);
   const warnings = checks.filter(({ status }) => status === 'warning');
-  for (const { name, detail } of warnings) session.warn(`${name}: ${detail} ("coxswain doctor" explains the fix)`);
   if (warnings.some(({ name }) => name === 'cgroups' || name === 'subordinate IDs')) warnedOfNodes.add(session);
 }
 
@@ -42,6 +44,12 @@ function reportNotices(session: Session, { nodes, spec, notice }: RunningCluster
       `The cluster is offline. Only nginx, busybox and images from "coxswain load IMAGE"${hasOwnSources ? ' or its own registry and mirrors' : ''} are available.\nTo pull from registries, run "coxswain start --offline=false".`,
     );
   if (spec.registryPort !== undefined) session.print(`Registry: localhost:${spec.registryPort}`);
+}
+
+/** Call this last. It prints even with --quiet: the user's script is about to fail without these ports. */
+export async function reportPrivilegedPorts({ backend }: RunningCluster): Promise<void> {
+  const fix = await privilegedPortsFix(backend);
+  if (fix !== undefined) process.stderr.write(`${fix}\n`);
 }
 
 /** Under sudo, makes the invoking user the owner of a file, which only its owner can read. */

@@ -20,7 +20,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const logger = createLogger('single-node', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
     const extraArgs = extraArgsOf(options);
-    const kubernetesVersion = await nodeVersion(options, (text) => logger.warn({}, text));
+    const kubernetesVersion = await nodeVersion(options, (text) => process.stderr.write(`warning: ${text}\n`));
     const node = {
       kubernetesVersion,
       nodeName: options.string('node-name'),

@@ -19,9 +19,13 @@ function withOptionNames(text: string): string {
   });
 }
 
-/** Makes an error name the options of `startCluster()` instead of flags, and makes its commands select this cluster. */
+/** Makes advice name the options of `startCluster()` instead of flags, and makes its commands select this cluster. */
+export function rewordText(text: string, stateDirectory: string): string {
+  return withClusterSelector({ stateDirectory }, withOptionNames(text));
+}
+
 export function rewordForLibrary(err: unknown, stateDirectory: string): unknown {
   if (err instanceof OptionError) return new OptionError(withOptionNames(err.message));
   if (!(err instanceof ClusterError)) return err;
-  return Object.assign(err, { fix: withClusterSelector({ stateDirectory }, withOptionNames(err.fix)) });
+  return Object.assign(err, { fix: rewordText(err.fix, stateDirectory) });
 }

@@ -23,7 +23,6 @@ import type { RemovableCluster } from './named/temporary-cluster.ts';
 import { exportLogs } from './operations/export-logs.ts';
 import { kubeconfigOf } from './state/layout.ts';
 
-const initialCheckpoint = 'initial';
 const buildOutputCharactersMax = 8_000;
 
 class ClusterOperations {
@@ -34,10 +33,14 @@ class ClusterOperations {
   readonly #pending = new Set<Promise<unknown>>();
   /** The latest checkpoint or rollback. The cluster's lock alone would not keep them in the order of their calls. */
   #lastInOrder: Promise<unknown> = Promise.resolve();
+  /** The checkpoint to which `reset` returns. A cluster that was found may have the user's own "initial". */
+  readonly #initial: string;
+  readonly #snapshots = new Set<string>();
   #initialError: ClusterError | undefined;
 
   constructor(running: RemovableCluster, host: ClusterHost, kubeconfig: string) {
     this.#running = running;
+    this.#initial = running.foundState === 'none' ? 'initial' : 'library-initial';
     this.#host = { ...host, signal: this.#stopped.signal };
     this.#noted = noteCluster({ kubeconfig });
   }
@@ -66,7 +69,7 @@ class ClusterOperations {
   /** A cluster that cannot have checkpoints, such as one of the vagrant driver, is still usable without `reset`. */
   async saveInitialState(): Promise<void> {
     try {
-      await this.#run((cluster) => cluster.checkpoint(initialCheckpoint));
+      await this.#run((cluster) => cluster.checkpoint(this.#initial));
     } catch (cause) {
       const problem = `cannot reset the cluster, because its initial state was not saved: ${errorMessage(cause)}`;
       const fix = cause instanceof ClusterError ? cause.fix : 'stop the cluster, and start another one';
@@ -79,6 +82,7 @@ class ClusterOperations {
     // Several processes can use the cluster of one state directory.
     const name = `snapshot-${randomBytes(6).toString('hex')}`;
     await this.#runInOrder((cluster) => cluster.checkpoint(name, options));
+    this.#snapshots.add(name);
     return { name };
   }
 
@@ -92,7 +96,7 @@ class ClusterOperations {
 
   async reset(): Promise<void> {
     if (this.#initialError !== undefined) throw this.#initialError;
-    await this.restore({ name: initialCheckpoint });
+    await this.restore({ name: this.#initial });
   }
 
   async loadImage(sources: readonly string[]): Promise<void> {
@@ -133,7 +137,21 @@ class ClusterOperations {
     await this.#noted.beforeLoss(true);
     this.#stopped.abort(new ClusterError('not-up', 'the cluster was stopped', 'call startCluster() again'));
     await Promise.allSettled(this.#pending);
+    if (this.#running.foundState !== 'none') await this.#deleteSnapshots();
     await this.#running.remove(options);
+  }
+
+  /** They would fill the disks of a cluster that outlives this process. */
+  async #deleteSnapshots(): Promise<void> {
+    const { stateDirectory, spec } = this.#running;
+    const host = { ...this.#host, signal: new AbortController().signal };
+    const cluster = new LocalCluster(stateDirectory, host, { driver: spec.driver });
+    for (const name of this.#snapshots) {
+      this.#snapshots.delete(name);
+      await cluster
+        .deleteCheckpoint(name)
+        .catch((err: unknown) => host.print(`Warning: cannot delete the checkpoint ${name}: ${errorMessage(err)}`));
+    }
   }
 }
 

@@ -51,6 +51,8 @@ export interface ClusterManifest extends ManifestHeader {
   readonly quick?: readonly string[];
   /** Added in version 6. */
   readonly fastTimers?: boolean;
+  /** The settings that the cluster was created with. A restore only compares them with those of its request. */
+  readonly settings?: Readonly<Record<string, unknown>>;
   /** The disk usage of the extracted disks. */
   readonly diskBytes: number;
   /** Images that the nodes have but the file omits, because every installation builds them. */
@@ -81,6 +83,7 @@ export const clusterSchema: ManifestSchema<ClusterManifest> = {
     machines: (value) => Array.isArray(value) && value.every(isNode),
     quick: (value) => value === undefined || isStringList(value),
     fastTimers: (value) => value === undefined || typeof value === 'boolean',
+    settings: (value) => value === undefined || (typeof value === 'object' && value !== null),
     diskBytes: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
     builtImages: isStringList,
     ownImages: (value) => typeof value === 'object' && value !== null && Object.values(value).every(isStringList),

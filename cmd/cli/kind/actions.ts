@@ -6,7 +6,7 @@ import { version as coxswainVersion } from '../../../package.json';
 import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
-import { apiPort, isControlPlane, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
+import { apiPort, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
 import { fullImageName } from '../../../pkg/cluster/images/oci/layout-index.ts';
 import { archivePrefix, enginePrefix, inspectEngineImage } from '../../../pkg/cluster/images/sources/image-source.ts';
 import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
@@ -60,11 +60,10 @@ function nodesOf(clusters: NamedClusters, name: string): readonly string[] {
 }
 
 /** Throws unless the nodes of a snapshot have the names that they would get in this cluster. */
-async function savedWorkers(file: string, name: string): Promise<number> {
+async function requireKindSnapshot(file: string, name: string): Promise<void> {
   const { machines } = await readManifest(file);
   if (machines.some((node) => node.hostname !== kindHostname(name, node.name)))
     throw new OptionError(`--from: ${file} is not a snapshot of a kind cluster named "${name}"`);
-  return machines.filter((node) => !isControlPlane(node)).length;
 }
 
 /** Only a user who has installed the docker command gets changes in the engine. */
@@ -86,11 +85,8 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   const config =
     file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
   const name = givenName(line) ?? config.name ?? 'kind';
-  const spec = {
-    ...config.spec,
-    kindName: name,
-    ...(from !== undefined && { workers: await savedWorkers(from, name) }),
-  };
+  const spec = { ...config.spec, kindName: name };
+  if (from !== undefined) await requireKindSnapshot(from, name);
   const { clusters } = kindClusters(session);
   if (clusters.isKindCluster(name) && clusters.get(name).creation === 'complete')
     throw new ClusterError(

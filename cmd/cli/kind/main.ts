@@ -59,7 +59,7 @@ function printCompletions(words: readonly string[]): void {
 async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Session): Promise<void> {
   if (/^--(install|docker)(=|$)/.test(argv[0] ?? '')) return install(argv);
   if (argv[0] === '__docker')
-    return void (process.exitCode = await runDocker(argv[1] ?? '', argv.slice(2), sessionFor(true)));
+    return void (process.exitCode = await runDocker(argv[1] ?? '', argv.slice(2), sessionFor(false)));
   if (argv[0] === '__complete') return printCompletions(argv.slice(1));
   if (argv[0] === '--version') return void process.stdout.write(`kind version ${kindVersion}\n`);
   const words = withoutEmptyValues(argv).map((word, at) => (at === 0 && word === 'help' ? '--help' : word));

@@ -49,7 +49,7 @@ import type { RemovedImage } from '../images/image-manager.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
 import type { PrunedImages } from '../images/retention/unused-images.ts';
-import { withoutGoneCas, recreateMountSources } from '../host/host-paths.ts';
+import { requireMountSources, withoutGoneCas } from '../host/host-paths.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
 
@@ -315,5 +315,6 @@ export class DockerBackend implements ClusterBackend {
 export async function checkContainerSettings(given: CompleteSpec): Promise<readonly string[]> {
   const { spec, warnings } = withoutGoneCas(given);
   await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
-  return [...warnings, ...(await recreateMountSources(spec))];
+  requireMountSources(spec);
+  return warnings;
 }

@@ -51,6 +51,12 @@ export interface DriverChoice {
   readonly skipped: readonly string[];
 }
 
+/** Returns a warning for each feature that the chosen driver lacks on this host. */
+export function hostWarnings({ checks }: DriverChoice): readonly string[] {
+  const warnings = checks.filter(({ status }) => status === 'warning');
+  return warnings.map(({ name, detail }) => `${name}: ${detail} ("coxswain doctor" explains the fix)`);
+}
+
 /** Aligns the further lines of an error with its first one, which follows "failed: ". */
 const nextLine = '\n        ';
 

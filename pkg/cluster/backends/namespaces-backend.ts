@@ -14,7 +14,7 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
-import { withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { requireMountSources, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
 import { stepRunner } from '../host/step-runner.ts';
 import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
 import type { ImageSource } from '../images/sources/image-source.ts';
@@ -112,8 +112,8 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   async check(): Promise<readonly string[]> {
-    const { spec, warnings, lost } = this.#usable;
-    if (lost !== undefined) throw lost;
+    const { spec, warnings } = this.#usable;
+    requireMountSources(spec);
     await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
     const { stateDirectory } = this.#context;
     checkedMounts(spec.mounts, binOf(stateDirectory));

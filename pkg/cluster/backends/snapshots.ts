@@ -7,7 +7,8 @@ import { imagePlaces } from '../images/store/cluster-images.ts';
 import { readReplacedBuilds } from '../images/retention/replaced-builds.ts';
 import { isRoot } from '../host/user-namespace.ts';
 import { currentRootfs } from '../host/rootfs.ts';
-import { openCluster } from '../snapshot/open-cluster.ts';
+import { settingsWith } from '../settings/cluster-spec.ts';
+import { openCluster, openedManifest } from '../snapshot/open-cluster.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import { copyCluster, packCopy, type ClusterCopy } from '../snapshot/save-cluster.ts';
 import { sandboxFiles, sandboxOf, cacheOf } from '../state/layout.ts';
@@ -31,7 +32,10 @@ async function withCopy<T>(
   await cluster.mode.objectsInMemory?.flush();
   try {
     const kubernetesVersion = await cluster.mode.runningVersion(cluster, nodes);
+    // The record of a restored cluster lacks the settings of its origin.
+    const origin = await openedManifest(sandboxOf(stateDirectory));
     const settings = {
+      createdWith: origin === undefined ? settingsWith(cluster.spec, 'isSaved') : origin.settings,
       kubernetesVersion,
       ranges: driver.ranges,
       quick: driver.quick,

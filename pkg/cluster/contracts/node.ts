@@ -138,7 +138,8 @@ export interface Cluster extends WorkloadCluster {
   saveTo(file: string): Promise<void>;
   /**
    * Deletes the cluster: terminates its processes and removes its disks, mounts and network interfaces. If the cluster
-   * has a writable mount, its pods are stopped gracefully first.
+   * has a writable mount, its pods are stopped gracefully first. A cluster that `startCluster()` has found in its state
+   * directory is never deleted: it keeps running, or stops again if it was stopped.
    */
   stop(options?: StopOptions): Promise<void>;
   /** Calls `stop`, to support `await using cluster = await startCluster()`. */

@@ -1,6 +1,6 @@
-/** Checks the settings that name paths of the host, and lets a cluster start after such a path has gone. */
+/** Checks the settings that name paths of the host, and decides what happens after such a path has gone. */
 import { existsSync, statSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
@@ -97,14 +97,24 @@ export function checkMountPoints(mounts: readonly HostMount[]): void {
 export interface UsableSettings<Spec> {
   readonly spec: Spec;
   readonly warnings: readonly string[];
-  /** Says which file a flag needs, if it has gone and has no copy. */
-  readonly lost?: ClusterError | undefined;
 }
 
-const remountFix = 'restore the file, or mount another one in its place with "coxswain start --mount"';
+const remountFix = 'restore it, or replace the mounts with "coxswain start --mount=none" or another --mount';
 
-function lostFileError({ arg, hostPath }: FlagFile, fix: string): ClusterError {
-  return new ClusterError('bad-file', `${flagOf(arg)} needs ${hostPath}, which no longer exists`, fix);
+function lostFileError({ arg, hostPath }: FlagFile): ClusterError {
+  return new ClusterError('bad-file', `${flagOf(arg)} needs ${hostPath}, which no longer exists`, remountFix);
+}
+
+function lostMountError({ hostPath, nodePath }: HostMount): ClusterError {
+  return new ClusterError('bad-file', `cannot mount ${hostPath} at ${nodePath}: it no longer exists`, remountFix);
+}
+
+/** Without a mount, pods would write to a node's disk, where the mount hides their files when it is back. */
+export function requireMountSources(spec: ClusterSpec): void {
+  const mount = spec.mounts?.find(({ hostPath }) => !existsSync(hostPath));
+  if (mount !== undefined) throw lostMountError(mount);
+  const file = flagFiles(spec).find(({ hostPath }) => hostPath !== undefined && !existsSync(hostPath));
+  if (file !== undefined) throw lostFileError(file);
 }
 
 const copyOf = (stateDirectory: string, { nodePath }: FlagFile): string =>
@@ -122,34 +132,23 @@ export function withoutGoneCas<Spec extends ClusterSpec>(spec: Spec): UsableSett
 }
 
 /**
- * Returns the settings without the mounts and CAs that have gone. A component keeps a file that its flags name, from a
- * copy if necessary: without its encryption or authorization settings, it would lose data or expose it.
+ * Returns the settings without the CAs that have gone, and with a copy of each file that a flag names and that is not
+ * mounted: without its encryption or authorization settings, a component would lose data or expose it.
  */
 export function withoutGonePaths<Spec extends ClusterSpec>(stored: Spec, stateDirectory: string): UsableSettings<Spec> {
-  const { spec, warnings: ofCas } = withoutGoneCas(stored);
-  const warnings = [...ofCas];
-  const files = flagFiles(spec);
-  const kept = (spec.mounts ?? []).filter((mount) => {
-    const needed = [mount.hostPath, ...files.flatMap((file) => (file.mount === mount ? (file.hostPath ?? []) : []))];
-    const gone = needed.find((file) => !existsSync(file));
-    if (gone !== undefined)
-      warnings.push(
-        `${gone} no longer exists, so ${mount.nodePath} is not mounted; "coxswain start --mount=none" clears the list`,
-      );
-    return gone === undefined;
-  });
-  const single = new Map<string, HostMount>();
-  let lost: ClusterError | undefined;
-  for (const file of files.filter(({ mount }) => mount === undefined || !kept.includes(mount))) {
-    const { arg, nodePath, hostPath } = file;
-    const source = [hostPath, copyOf(stateDirectory, file)].find(isThere);
-    if (source !== undefined) single.set(nodePath, { hostPath: source, nodePath, readOnly: true });
-    else if (hostPath !== undefined) lost = lostFileError(file, remountFix);
-    if (source !== undefined && source !== hostPath)
-      warnings.push(`${flagOf(arg)} uses a copy of the file from an earlier start`);
+  const { spec, warnings } = withoutGoneCas(stored);
+  // A copy can replace the mount of a single file, but not that of a directory.
+  const needsCopy = ({ mount, hostPath }: FlagFile): boolean => mount?.hostPath === hostPath && !isThere(hostPath);
+  const copied = flagFiles(spec).filter((file) => needsCopy(file) && existsSync(copyOf(stateDirectory, file)));
+  const copies = new Map<string, HostMount>();
+  for (const file of copied) {
+    copies.set(file.nodePath, { hostPath: copyOf(stateDirectory, file), nodePath: file.nodePath, readOnly: true });
   }
-  const mounts = spec.mounts && [...kept, ...single.values()];
-  return { spec: { ...spec, mounts }, warnings, lost };
+  const remaining = spec.mounts?.filter((mount) => !copied.some((file) => file.mount === mount));
+  return {
+    spec: { ...spec, mounts: remaining && [...remaining, ...copies.values()] },
+    warnings: [...warnings, ...copied.map(({ arg }) => `${flagOf(arg)} uses a copy of the file from an earlier start`)],
+  };
 }
 
 /** A configuration file is far smaller. */
@@ -165,27 +164,17 @@ export async function copyFlagFiles(spec: ClusterSpec, stateDirectory: string): 
   }
 }
 
-/** A container does not start without the sources of its mounts, so those that have gone are created again, empty. */
-export async function recreateMountSources(spec: ClusterSpec): Promise<readonly string[]> {
-  const lost = flagFiles(spec).find(({ hostPath }) => hostPath !== undefined && !existsSync(hostPath));
-  if (lost !== undefined) throw lostFileError(lost, 'restore the file');
-  const gone = (spec.mounts ?? []).filter(({ hostPath }) => !existsSync(hostPath));
-  for (const { hostPath, isFile = false } of gone) {
-    await mkdir(isFile ? path.dirname(hostPath) : hostPath, { recursive: true });
-    if (isFile) await writeFile(hostPath, '', { flag: 'wx' });
-  }
-  return gone.map(
-    ({ hostPath }) =>
-      `${hostPath} had gone and was created again, empty; "coxswain start --mount=none" clears the list`,
-  );
-}
-
 /** Creates the missing directories that a kind file mounts. If `start` fails, it removes those that are still empty. */
 export async function withMountedDirectories<T>(
-  { directories = [] }: ClusterConfig,
+  config: ClusterConfig,
   stateDirectory: string,
   start: () => Promise<T>,
 ): Promise<T> {
+  // A directory that an existing cluster has lost may be on a disk that is unplugged.
+  const record = stateFiles.record.readUnlessDamaged(stateDirectory);
+  const mounted = record?.isComplete === true ? (record.spec.mounts ?? []) : [];
+  const isNew = (directory: string): boolean => !mounted.some(({ hostPath }) => hostPath === directory);
+  const directories = (config.directories ?? []).filter(isNew);
   try {
     for (const directory of directories)
       await mkdir(directory, { recursive: true }).catch((cause: unknown) => {

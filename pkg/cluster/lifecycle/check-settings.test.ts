@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
@@ -12,7 +12,7 @@ import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
 import { checkContainerSettings } from '../backends/docker-backend.ts';
-import { copyFlagFiles, withoutGonePaths } from '../host/host-paths.ts';
+import { copyFlagFiles, withMountedDirectories, withoutGonePaths } from '../host/host-paths.ts';
 import type { DriverName } from '../contracts/driver-features.ts';
 
 let root = '';
@@ -83,17 +83,43 @@ test.each(['apiPort: PORT', 'registry: PORT', 'ports: ["PORT:80"]'])(
   },
 );
 
-test.each([
-  ['mounts', 'mounts: ["src:/src"]', 'src', '--mount=none'],
-  ['caFiles', 'caFiles: [ca.cer]', 'ca.cer', '--ca=none'],
-] as const)('a cluster starts without %s that have gone, and keeps the setting', async (field, text, file, fix) => {
+test('a cluster starts without a CA that has gone, and keeps the setting', async () => {
   const { cluster, start, boots, lines } = rig();
-  await start(text);
-  rmSync(at(file), { recursive: true });
+  await start('caFiles: [ca.cer]');
+  rmSync(at('ca.cer'));
   await start();
-  expect(boots.map((spec) => spec[field]?.length)).toEqual([1, 0]);
-  expect(lines).toEqual([expect.stringMatching(new RegExp(`${file} no longer exists.*${fix}`))]);
-  expect(cluster.record?.spec[field]).toHaveLength(1);
+  expect(boots.map(({ caFiles }) => caFiles.length)).toEqual([1, 0]);
+  expect(lines).toEqual([expect.stringMatching(/ca.cer no longer exists.*--ca=none/)]);
+  expect(cluster.record?.spec.caFiles).toHaveLength(1);
+});
+
+describe.each(['namespaces', 'docker'] as const)('with the %s driver', (driver) => {
+  test.each([
+    ['a directory', 'mounts: ["src:/src"]', 'src'],
+    ['a read-only directory', 'mounts: ["src:/src:ro"]', 'src'],
+    ['a file', 'mounts: ["ca.cer:/ca.cer"]', 'ca.cer'],
+    ["the directory of a flag's file", `{mounts: ["audit:/audit"], ${audit}}`, 'audit'],
+    ["a flag's file in a directory", `{mounts: ["audit:/audit"], ${audit}}`, 'audit/policy.yaml'],
+  ])('a cluster does not start without %s that it mounts', async (_, text, gone) => {
+    const { cluster, start, boots } = rig(driver);
+    await start(text);
+    rmSync(at(gone), { recursive: true });
+    const error = { message: expect.stringContaining(at(gone)), fix: expect.stringContaining('--mount=none') };
+    await expect(start()).rejects.toMatchObject(error);
+    await expect(cluster.reset()).rejects.toMatchObject(error);
+    expect(existsSync(at(gone))).toBe(false);
+    expect(boots).toHaveLength(1);
+    await start('mounts: []');
+    expect(boots).toHaveLength(2);
+  });
+});
+
+test("a kind file does not create a directory again that its cluster's nodes have lost", async () => {
+  const { cluster, start } = rig();
+  await start('mounts: ["src:/src"]');
+  rmSync(at('src'), { recursive: true });
+  const config = { spec: {}, warnings: [], directories: [at('src')] };
+  await expect(withMountedDirectories(config, cluster.stateDirectory, start)).rejects.toThrow('no longer exists');
 });
 
 test.each([
@@ -108,13 +134,12 @@ test.each([
 });
 
 test.each([
-  ['its directory has gone', 'audit', '{}'],
-  ['it has gone', 'audit/policy.yaml', '{}'],
-  ['its mount was removed', 'src', 'mounts: []'],
-])("a flag's file is replaced by a copy if %s", async (_, gone, change) => {
+  ['its own mount has gone', 'audit/policy.yaml:/audit/policy.yaml', '{}'],
+  ['the mount of its directory was removed', 'audit:/audit', 'mounts: []'],
+])("a flag's file is replaced by a copy if %s", async (_, mount, change) => {
   const { cluster, start, boots, lines } = rig();
-  await start(`{mounts: ["audit:/audit"], ${audit}}`);
-  rmSync(at(gone), { recursive: true });
+  await start(`{mounts: ["${mount}"], ${audit}}`);
+  rmSync(at('audit'), { recursive: true });
   await start(change);
   const mounts = boots.at(-1)?.mounts ?? [];
   expect(mounts.map(({ nodePath, hostPath }) => [nodePath, readFileSync(hostPath, 'utf8')])).toEqual([
@@ -123,16 +148,4 @@ test.each([
   expect(lines.at(-1)).toContain('uses a copy');
   await cluster.delete();
   expect(readdirSync(at('state'))).toEqual([]);
-});
-
-test('the sources of the mounts of Docker nodes are created again', async () => {
-  const { start, lines } = rig('docker');
-  await start('mounts: ["src:/src", "audit/policy.yaml:/policy.yaml"]');
-  for (const directory of ['src', 'audit']) rmSync(at(directory), { recursive: true });
-  await start();
-  expect([statSync(at('src')).isDirectory(), statSync(at('audit/policy.yaml')).isFile(), lines.length]).toEqual([
-    true,
-    true,
-    2,
-  ]);
 });

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
+import { OptionError } from '../../base/option-error.ts';
 import { shellArgument } from '../../base/shell/quote.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from '../checkpoint/contracts.ts';
@@ -19,6 +20,7 @@ import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, remo
 import { driverOfFiles, migrateRecord, recordOfSandbox } from '../migration/records.ts';
 import {
   differingSettings,
+  hasSetting,
   settingsWith,
   withChanges,
   type ClusterSpec,
@@ -27,7 +29,7 @@ import {
 import { completeSpec } from '../settings/resolve.ts';
 import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
-import { forkedMountNotices, holdsVolumes } from '../snapshot/mounted-volumes.ts';
+import { forkedMounts } from '../snapshot/forked-mounts.ts';
 import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
 import {
@@ -46,7 +48,7 @@ import { stateFiles, kubeconfigOf, layoutOf } from '../state/layout.ts';
 import { currentSpec, hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import { profiles } from '../settings/profiles.ts';
-import { isOfflineEnvironment } from '../config/cluster-settings.ts';
+import { isOfflineEnvironment, type HostMount } from '../config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { RemovedImage } from '../images/image-manager.ts';
 import type { ListedImage } from '../images/list-images.ts';
@@ -81,6 +83,8 @@ export interface RunningCluster extends Pick<StartedCluster, 'nodes' | 'dashboar
   readonly stateDirectory: string;
   readonly backend: ClusterBackend;
   readonly spec: CompleteSpec;
+  /** The state of the cluster before this start. */
+  readonly foundState: ClusterStatus['state'];
 }
 
 /** Fails before the cluster is copied, which can take minutes. */
@@ -229,7 +233,9 @@ export class LocalCluster {
     const run = { stateDirectory, plan, request, observed, backend, host };
     const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.remove());
     if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
-    return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice };
+    // A cluster whose containers were removed still has its record, and its data.
+    const foundState = observed.state === 'none' && plan.existing !== undefined ? 'stopped' : observed.state;
+    return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice, foundState };
   }
 
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
@@ -401,19 +407,32 @@ export class LocalCluster {
   }
 
   /** Locks this running cluster while `create` starts a copy of it with the given settings and options. */
-  fork<T>(create: (spec: ClusterSpec, options: StartOptions) => Promise<T>): Promise<T> {
+  fork<T>(
+    create: (spec: ClusterSpec, options: StartOptions) => Promise<T>,
+    requestedMounts: readonly HostMount[] | undefined = this.#requested.mounts,
+  ): Promise<T> {
     return this.locked(async () => {
       const source = await this.#openForCopy('fork');
       const record = must(this.record, 'a cluster that can be forked has a record');
+      const ofSource = { ...this.#requested, apiPort: undefined, offline: undefined, mounts: undefined };
+      const [differing] = differingSettings(ofSource, record.spec).filter(({ name }) => hasSetting(record.spec, name));
+      if (differing !== undefined) {
+        throw new OptionError(`${differing.label}: a fork takes this setting from its source; omit it`);
+      }
       const { spec, warnings } = withoutGonePaths(record.spec, this.stateDirectory);
+      const { mounts, notices } = forkedMounts(spec, requestedMounts);
       for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
-      for (const notice of forkedMountNotices(spec.mounts)) this.#host.print(notice);
+      for (const notice of notices) this.#host.print(notice);
       const inherited = {
         ...settingsWith(spec, 'isForked'),
-        mounts: spec.mounts.filter((mount) => !holdsVolumes(mount)),
+        mounts,
         offline: record.followsOfflineVariable === true ? undefined : spec.offline,
       };
-      const own = { driver: spec.driver, registryPort: spec.registryPort && (await freePort()) };
+      const own = {
+        driver: spec.driver,
+        registryPort: spec.registryPort && (await freePort()),
+        mounts: requestedMounts && mounts,
+      };
       return create(own, { source, inherited });
     });
   }

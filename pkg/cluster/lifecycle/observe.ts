@@ -14,12 +14,16 @@ import { sandboxOf } from '../state/layout.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
 
 /** Returns the settings of the snapshot that a request restores, if it restores one. */
-async function savedSpec(root: string, { action, from }: ClusterRequest): Promise<ClusterSpec | undefined> {
+async function observeSnapshot(
+  root: string,
+  { action, from }: ClusterRequest,
+): Promise<Pick<ObservedState, 'saved' | 'savedSettings'>> {
   const manifest = action === 'reset' ? await openedManifest(root) : from && (await readManifest(from));
-  if (!manifest) return undefined;
-  const { machines, quick, fastTimers, kubernetesVersion = unrecordedVersion } = manifest;
+  if (!manifest) return {};
+  const { machines, quick, fastTimers, settings, kubernetesVersion = unrecordedVersion } = manifest;
   const ofProcess = quick === undefined ? { quick: false, fastTimers } : specOfQuickFlags(quick, from ?? root);
-  return { kubernetesVersion, runtime: 'containerd', ...specOfNodes(machines), ...ofProcess };
+  const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(machines), ...ofProcess };
+  return { saved, savedSettings: settings };
 }
 
 /** Collects what `planCluster` needs to know about the host. It changes nothing. */
@@ -30,7 +34,7 @@ export async function observeCluster(
   request: ClusterRequest,
   env: Environment,
 ): Promise<ObservedState> {
-  const saved = await savedSpec(sandboxOf(stateDirectory), request);
+  const snapshot = await observeSnapshot(sandboxOf(stateDirectory), request);
   const needsPort =
     state === 'none' && record?.isComplete !== true
       ? request.profile.hasAnyPort === true
@@ -41,5 +45,5 @@ export async function observeCluster(
     routes: hostRoutes(),
     freePort: needsPort ? await freePort(request.reservedPorts) : undefined,
   };
-  return { state, holdsApiPort, unrecorded, host, saved, hasUnknownOrigin: hasUnknownOrigin(stateDirectory) };
+  return { state, holdsApiPort, unrecorded, host, ...snapshot, hasUnknownOrigin: hasUnknownOrigin(stateDirectory) };
 }

@@ -1,4 +1,4 @@
-import { isCompleteSpec, settingRows, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { isCompleteSpec, type ClusterSpec } from '../settings/cluster-spec.ts';
 import type { ClusterRecord } from '../state/formats.ts';
 import { planCluster, type ClusterRequest, type ObservedState } from './plan.ts';
 import { profiles } from '../settings/profiles.ts';
@@ -87,13 +87,20 @@ test.each([
   expect(plan(record, { changes }, observed).record).toMatchObject(expected);
 });
 
-test('a start changes exactly the settings that the table marks as changeable', () => {
-  const changes: ClusterSpec = { workers: 3, offline: true, podNetworkCidr: '10.1.0.0/16', disable: ['ingress'] };
+test('a start changes the settings that the table marks as changeable', () => {
+  const changes: ClusterSpec = { workers: 3, offline: true, podNetworkCidr: completeSpec(stored.spec).podNetworkCidr };
   const { record, spec } = plan(stored, { changes }, {});
-  for (const { name, isChangeable } of settingRows.filter((row) => row.name in changes))
-    for (const result of [completeSpec(record.spec), spec])
-      expect(result[name]).toEqual((isChangeable ? changes : completeSpec(stored.spec))[name]);
+  expect(record.spec).toMatchObject(changes);
+  expect(spec).toMatchObject(changes);
 });
+
+test.each<ClusterSpec>([{ podNetworkCidr: '10.1.0.0/16' }, { disable: ['ingress'] }, { featureGates: { A: true } }])(
+  'a start or a reset of an existing cluster rejects %j',
+  (changes) => {
+    expect(() => plan(stored, { changes }, {})).toThrow('the existing cluster has another value');
+    expect(() => plan(stored, { changes, action: 'reset' }, {})).toThrow('the existing cluster has another value');
+  },
+);
 
 test.each([
   ['the record', {}, {}, 1],

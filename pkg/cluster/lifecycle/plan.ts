@@ -1,14 +1,18 @@
 /** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
 import type { VersionChoice } from '../../api/features/fallback-version.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { OptionError } from '../../base/option-error.ts';
 import type { ClusterStatus, StartRequest } from '../backends/backend.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
 import {
   checkSpec,
+  differingSettings,
+  hasSetting,
   settingsWith,
   specOf,
   withChanges,
+  withoutSavedSettings,
   type ClusterSpec,
   type CompleteSpec,
 } from '../settings/cluster-spec.ts';
@@ -38,6 +42,8 @@ export interface ObservedState extends Pick<ClusterStatus, 'state' | 'holdsApiPo
   readonly host: HostConditions;
   /** What the request's snapshot determines. For a reset, that is the snapshot that the cluster was created from. */
   readonly saved?: ClusterSpec | undefined;
+  /** The settings of the cluster from which that snapshot was saved, as far as it has recorded them. */
+  readonly savedSettings?: ClusterSpec | undefined;
   /** Whether release 1.36.0 created the cluster without recording how. */
   readonly hasUnknownOrigin?: boolean;
 }
@@ -58,7 +64,9 @@ export interface Plan {
 }
 
 export function planCluster(stored: ClusterRecord | undefined, given: ClusterRequest, observed: ObservedState): Plan {
-  const request = { ...given, changes: withChanges({ driver: stored?.spec.driver }, given.changes) };
+  const savedSettings = withChanges(observed.savedSettings ?? {}, observed.saved ?? {});
+  const changes = given.from === undefined ? given.changes : withoutSavedSettings(given.changes, savedSettings);
+  const request = { ...given, changes: withChanges({ driver: stored?.spec.driver }, changes) };
   const kept = stored !== undefined && describesNodes(stored, observed) ? stored : undefined;
   const existing = kept?.isComplete === true ? kept : undefined;
   const name = planName(request, existing);
@@ -69,6 +77,7 @@ export function planCluster(stored: ClusterRecord | undefined, given: ClusterReq
   const spec = currentSpec(record, observed.host.isOffline);
   checkSpec(spec, { ...request.changes, offline: spec.offline });
   if (kept !== undefined && observed.state !== 'none') rejectOtherNodes(request.changes, kept.spec);
+  if (existing !== undefined) rejectFixedSettings(request.changes, existing.spec);
 
   const before = existing === undefined ? specOfCopy(name, spec, request, observed) : existing.spec;
   const onFailure = request.cleansUp === true && existing === undefined ? 'delete' : 'keep';
@@ -122,6 +131,7 @@ function newRecord(
   return {
     ...unfinished,
     ...(owner !== undefined && { owner }),
+    ...(changes.mounts !== undefined && { hasNamedMounts: true }),
     version: 2,
     spec,
     isComplete: false,
@@ -139,6 +149,7 @@ function changedRecord(record: ClusterRecord, { changes }: ClusterRequest, obser
   });
   return {
     ...record,
+    ...(changes.mounts !== undefined && { hasNamedMounts: true }),
     spec,
     followsOfflineVariable: record.followsOfflineVariable === true && changes.offline === undefined,
     hasAnyPort: record.hasAnyPort === true && changes.apiPort === undefined,
@@ -184,6 +195,16 @@ function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: Comple
       `omit --control-planes to keep using it, ${orDelete}`,
     );
   }
+}
+
+function rejectFixedSettings(changes: ClusterSpec, present: CompleteSpec): void {
+  const fixed = differingSettings(changes, present).find(
+    ({ name, isChangeable }) => !isChangeable && name !== 'driver' && hasSetting(present, name),
+  );
+  if (fixed === undefined) return;
+  throw new OptionError(
+    `${fixed.label}: the existing cluster has another value, which cannot change; omit it, or create another cluster`,
+  );
 }
 
 /** The cluster keeps its version, unless the snapshot may have data that needs a later one. */

@@ -8,7 +8,8 @@ import { connectAdmin } from '../bootstrap/admin-client.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
 import { stepRunner } from '../host/step-runner.ts';
-import { differingSettings, hasSetting, withChanges } from '../settings/cluster-spec.ts';
+import { rejectInheritedMounts } from '../migration/shared-mounts.ts';
+import { hasSetting, withChanges } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
 import { resumeHint } from '../bootstrap/run-kubeadm.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
@@ -32,7 +33,7 @@ function warn(host: ClusterHost, warnings: readonly string[]): void {
 }
 
 /** Throws if a cluster cannot start with its settings, before anything is created or stopped. */
-async function checkSettings({ plan, request, observed, backend, host }: PlanRun): Promise<void> {
+async function checkSettings({ stateDirectory, plan, request, observed, backend, host }: PlanRun): Promise<void> {
   const { name, spec, before, existing, version } = plan;
   if (name === 'restore') backend.require('--from');
   if (request.from !== undefined && request.changes.kubernetesVersion !== undefined)
@@ -41,14 +42,12 @@ async function checkSettings({ plan, request, observed, backend, host }: PlanRun
   if (existing !== undefined && observed.state !== 'none' && name !== 'reset' && hasOtherVersion)
     backend.require('upgrade --kubernetes-version');
   checkConflicts(spec, before);
+  if (existing !== undefined) rejectInheritedMounts(stateDirectory, plan.record);
   if (before === undefined) checkFlagFiles(spec);
   if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
   const warnings = await backend.check();
   await checkHostPorts(spec, existing && before, backend.publishedPorts());
-  const ignored = (existing === undefined ? [] : differingSettings(request.changes, existing.spec))
-    .filter((row) => !row.isChangeable && row.name !== 'driver')
-    .map(({ label }) => `ignoring the new ${label}, which cannot change after a cluster was created`);
-  warn(host, [...warnings, ...ignored]);
+  warn(host, warnings);
   if (name === 'create' && request.fallback?.notice !== undefined) warn(host, [request.fallback.notice]);
   if (observed.state === 'none' && !spec.offline && hasSetting(spec, 'nodeNetwork'))
     warn(host, hiddenHostNetworks(spec, observed.host.routes ?? []));

@@ -258,11 +258,11 @@ export class NamedClusters {
   async fork(
     source: LocalCluster,
     target: string,
-    port: number | undefined,
+    { apiPort, mounts }: Pick<ClusterSpec, 'apiPort' | 'mounts'>,
     options: CreateOptions,
   ): Promise<RunningCluster> {
     this.checkFree(target);
-    return source.fork((spec, saved) => this.create(target, { ...spec, apiPort: port }, { ...options, ...saved }));
+    return source.fork((spec, saved) => this.create(target, { ...spec, apiPort }, { ...options, ...saved }), mounts);
   }
 
   /** Returns a kubeconfig that contains only this cluster. */

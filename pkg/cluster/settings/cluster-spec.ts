@@ -90,7 +90,7 @@ export function withChanges(base: ClusterSpec, changes: ClusterSpec): ClusterSpe
 }
 
 /** The settings of `spec` that have a property. */
-export function settingsWith(spec: ClusterSpec, property: 'isChangeable' | 'isForked'): ClusterSpec {
+export function settingsWith(spec: ClusterSpec, property: 'isChangeable' | 'isForked' | 'isSaved'): ClusterSpec {
   return specOf((row) => (row[property] ? spec[row.name] : undefined));
 }
 
@@ -175,11 +175,22 @@ export function checkSpec(spec: ClusterSpec, changes = spec): void {
     throw new OptionError('--arg: kube-proxy is disabled, so it takes no flags');
 }
 
-/** Throws if `spec` has a setting that a snapshot determines. */
-export function checkRestorable(spec: ClusterSpec): void {
-  const saved = settingRows.find(({ name, isSaved }) => isSaved && spec[name] !== undefined);
-  if (saved !== undefined)
+function agreesWithSnapshot(name: SettingName, spec: ClusterSpec, saved: ClusterSpec): boolean {
+  // The nodes keep their names. A profile may have disabled further add-ons.
+  if (name === 'kindName') return true;
+  if (name === 'disable') return spec.disable?.every((addOn) => saved.disable?.includes(addOn)) === true;
+  return isDeepStrictEqual(spec[name], saved[name]);
+}
+
+/** Returns `spec` without the settings that a snapshot determines. Throws unless `saved` shows that it has them. */
+export function withoutSavedSettings(spec: ClusterSpec, saved: ClusterSpec): ClusterSpec {
+  const other = settingRows.find(
+    ({ name, isSaved }) => isSaved && spec[name] !== undefined && !agreesWithSnapshot(name, spec, saved),
+  );
+  if (other !== undefined) {
     throw new OptionError(
-      `${saved.label}: the snapshot determines this setting; omit it (as a flag, or in the config file) or --from`,
+      `${other.label}: the snapshot determines this setting; omit it (as a flag, or in the config file) or --from`,
     );
+  }
+  return specOf(({ name, isSaved }) => (isSaved && name !== 'kindName' ? undefined : spec[name]));
 }

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { checkRestorable, checkSpec } from './cluster-spec.ts';
+import { checkSpec, withoutSavedSettings } from './cluster-spec.ts';
 import { parseConfig } from './config-file.ts';
 
 const parent = path.dirname(__dirname);
@@ -153,15 +153,21 @@ test('an unsupported Kubernetes version is rejected with the supported ones', ()
   );
 });
 
+const besideSnapshot = (text: string) =>
+  parseConfig(`apiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', '/', { hasSnapshot: true }).spec;
+
+test.each(['', 'nodes: [{extraPortMappings: [{containerPort: 80}]}]'])("kind's %j fits any snapshot", (text) => {
+  const spec = withoutSavedSettings(besideSnapshot(text), { controlPlanes: 3 });
+  expect(spec.workers).toBeUndefined();
+  expect(spec.ports).toEqual(kind(text).spec.ports);
+});
+
 test.each([
-  ['', 0],
-  ['nodes: [{extraPortMappings: [{containerPort: 80}]}]', 0],
-  ['nodes: [{}, {role: worker}]', 1],
-  ['networking: {podSubnet: 10.244.0.0/16}\nfeatureGates: {MemoryQoS: true}', 1],
-])("kind's %j can be combined with a snapshot", (text, warningCount) => {
-  const { spec, warnings } = parseConfig(`apiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', '/', {
-    hasSnapshot: true,
-  });
-  expect(() => checkRestorable(spec)).not.toThrow();
-  expect([spec.workers, spec.ports, warnings.length]).toEqual([undefined, kind(text).spec.ports, warningCount]);
+  ['nodes: [{}, {}, {}]', { controlPlanes: 3 }, '--control-planes'],
+  ['networking: {podSubnet: 10.244.0.0/16}', { podNetworkCidr: '10.244.0.0/16' }, '--pod-network-cidr'],
+  ['networking: {kubeProxyMode: none}', { disable: ['kube-proxy', 'ingress'] }, '--disable'],
+  ['featureGates: {MemoryQoS: true}', { featureGates: { MemoryQoS: true } }, '--feature-gates'],
+])("kind's %j needs a snapshot with that setting", (text, saved, flag) => {
+  expect(() => withoutSavedSettings(besideSnapshot(text), saved)).not.toThrow();
+  expect(() => withoutSavedSettings(besideSnapshot(text), {})).toThrow(`${flag}: the snapshot determines`);
 });

@@ -15,7 +15,7 @@ import { describeUnusualCharacter } from './unusual-characters.ts';
 
 const apiVersion = 'coxswain.io/v1alpha1';
 
-const specFields = settingRows.flatMap(({ field }) => field || []);
+export const specFields = settingRows.flatMap(({ field }) => field || []);
 
 interface ConfigOptions extends KindOptions {
   /** Rejects Coxswain's own format. */

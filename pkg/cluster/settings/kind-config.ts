@@ -12,7 +12,7 @@ import { OptionError } from '../../base/option-error.ts';
 import { isIpv6, parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import { apiPort, nodeSpecsOf } from '../contracts/topology.ts';
-import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
+import { type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
 import { applyContainerdPatches } from './kind-registries.ts';
@@ -171,15 +171,10 @@ function versionOfNodes(nodes: readonly KindNode[], result: Translation): Kubern
   return versionOfImage(image, first.pathOf('image'), result);
 }
 
-/** Keeps the settings that a restored cluster can have. A kind file always implies nodes, so it cannot omit them. */
-function besideSnapshot(spec: ClusterSpec, result: Translation): ClusterSpec {
-  const { controlPlanes, workers } = spec;
-  const hasNodes = controlPlanes !== 1 || workers !== 0;
-  if (hasNodes)
-    result.warnings.push('the number of nodes is ignored: the snapshot determines it; use --workers to change it');
-  if (settingRows.some(({ name, isSaved }) => isSaved && name !== 'controlPlanes' && spec[name] !== undefined))
-    result.warnings.push('networking, labels, feature gates and patches are ignored: the snapshot determines them');
-  return specOf(({ name, isSaved }) => (isSaved || name === 'workers' ? undefined : spec[name]));
+/** A kind file always implies a node, so a single one says nothing about those of a snapshot. */
+function besideSnapshot(spec: ClusterSpec): ClusterSpec {
+  const isImplied = spec.controlPlanes === 1 && spec.workers === 0;
+  return isImplied ? { ...spec, controlPlanes: undefined, workers: undefined } : spec;
 }
 
 export interface KindOptions {
@@ -225,7 +220,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   const spec = result.isForOlderVersion ? withoutObsoleteGates(requested, result.warnings) : requested;
   return {
     name: cluster.string('name'),
-    spec: hasSnapshot ? besideSnapshot(spec, result) : spec,
+    spec: hasSnapshot ? besideSnapshot(spec) : spec,
     directories: unlessEmpty(result.directories),
     warnings: [...new Set(result.warnings)],
   };

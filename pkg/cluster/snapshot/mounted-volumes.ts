@@ -16,15 +16,6 @@ export function holdsVolumes({ nodePath, readOnly }: HostMount): boolean {
   return !readOnly && [claimDirectoriesRoot, kindVolumes.mountPoint].some((root) => isAtOrBelow(root, mountPoint));
 }
 
-/** Says what a fork does with the writable mounts of its source. */
-export function forkedMountNotices(mounts: readonly HostMount[]): readonly string[] {
-  const notice = (mount: HostMount): string =>
-    holdsVolumes(mount)
-      ? `The fork gets a copy of the volumes in ${mount.hostPath}, and does not mount that directory`
-      : `Warning: the fork shares the writable mount ${mount.hostPath} with its source`;
-  return [...new Set(mounts.filter(({ readOnly }) => !readOnly).map(notice))];
-}
-
 /** Adds mounted volumes to `disks`, a copy of the disks of these nodes. */
 export class MountedVolumes {
   readonly #disks: string;

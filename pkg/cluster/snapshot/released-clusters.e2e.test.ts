@@ -27,7 +27,7 @@ beforeEach(async () => {
     await mustRun('cp', ['-al', images, stateDirectory]).catch(() => removeTree(path.join(stateDirectory, 'cache')));
 });
 afterEach(async () => {
-  await cluster?.stop();
+  await cluster?.stop({ force: true });
   cluster = undefined;
   await removeTree(stateDirectory);
 });

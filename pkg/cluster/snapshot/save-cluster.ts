@@ -42,6 +42,7 @@ export interface SavedSettings {
   readonly fastTimers?: boolean;
   /** The flags of a quick cluster. */
   readonly quick: readonly string[] | undefined;
+  readonly createdWith: ClusterManifest['settings'];
   /** The copy includes the volumes in these mounts. */
   readonly mounts: readonly HostMount[];
 }
@@ -65,7 +66,7 @@ export async function copyCluster(
   stateDirectory: string,
   nodes: readonly ClusterNode[],
   progress: Progress,
-  { kubernetesVersion, ranges, quick, mounts, fastTimers = false }: SavedSettings,
+  { kubernetesVersion, ranges, quick, mounts, createdWith, fastTimers = false }: SavedSettings,
   imageUsers: readonly ImageUser[] | undefined,
 ): Promise<ClusterCopy> {
   const { root, scripts } = sandboxPathsOf(stateDirectory);
@@ -121,6 +122,7 @@ export async function copyCluster(
       ),
       ...(quick !== undefined && { quick }),
       ...(fastTimers && { fastTimers }),
+      ...(createdWith !== undefined && { settings: createdWith }),
       diskBytes: 1024 * Number.parseInt(await toolboxFor(root).mustRun(['du', '-sk', disks])),
       builtImages: [...new Set(onNodes.filter(isBuilt).map(imageName))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(

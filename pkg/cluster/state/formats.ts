@@ -56,6 +56,8 @@ export interface ClusterRecord {
   readonly hasAnyPort?: boolean;
   /** Whether the user has left `offline` open, in which case COXSWAIN_OFFLINE applies to each start. */
   readonly followsOfflineVariable?: boolean;
+  /** Whether the user has named the mounts. A fork of release 2.5.0 or older has inherited them instead. */
+  readonly hasNamedMounts?: true;
   /** The user's kubeconfig files to which the cluster's context was added. */
   readonly kubeconfigs?: readonly string[];
   /** Only a temporary cluster has one. */

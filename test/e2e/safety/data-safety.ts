@@ -235,7 +235,7 @@ export function testDataSafety(safetyCase: SafetyCase): void {
     ['copy', 'dev'],
     ['dev', 'copy'],
   ])("the commands for %s leave %s and the host's files alone", async (target, bystander) => {
-    await clusters.run('fork', 'dev', 'copy');
+    await clusters.run('fork', 'dev', 'copy', `--mount=${clusters.files}/src:/src`);
     await checkSteps(clusters, target, bystander);
   });
 }

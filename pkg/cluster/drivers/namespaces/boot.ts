@@ -22,6 +22,7 @@ import {
   sweepCgroups,
   thawKilled,
 } from '../../host/cgroups.ts';
+import { requireMountSources } from '../../host/host-paths.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import {
   encodeFstab,
@@ -219,9 +220,11 @@ async function writeBootFiles(
   const directory = nodeDirectory(paths.root, name);
   const cache = cacheOf(path.dirname(paths.root));
   const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
+  const mounts = mountsOfNode(savedMounts(paths.root), name);
+  requireMountSources({ mounts });
   const shared = [
     ...legacyDiskPaths(directory),
-    ...hostMountPaths([...moduleMounts(), ...mountsOfNode(savedMounts(paths.root), name)]),
+    ...hostMountPaths([...moduleMounts(), ...mounts]),
     // The nodes of `make up` can read the clone, although they run nothing from it.
     ...readOnlyPaths([packageDirectory()].filter((clone) => isAtOrBelow(paths.root, clone))),
     // Coxswain's own files come last, so that no other mount hides them.

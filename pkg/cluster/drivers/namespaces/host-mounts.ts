@@ -50,9 +50,9 @@ export function checkedMounts(mounts: readonly HostMount[], bin: string): readon
   return checked.sort((a, b) => a.nodePath.length - b.nodePath.length);
 }
 
-/** A mount whose source has gone is left out, so that it neither restarts running nodes nor keeps one from booting. */
+/** Returns the mounts with which the nodes boot. */
 export function savedMounts(root: string): readonly HostMount[] {
-  return (sandboxFiles.mounts.read(root) ?? []).filter(({ hostPath }) => existsSync(hostPath));
+  return sandboxFiles.mounts.read(root) ?? [];
 }
 
 /** As with kind, nodes can read the kernel's modules. A user's mount at the same path goes on top. */

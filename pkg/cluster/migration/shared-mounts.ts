@@ -1,0 +1,49 @@
+/**
+ * A fork of release 2.5.0 or older inherited the writable mounts of its source. Its record does not say that it is a
+ * fork, but it has the CA of an older cluster with the same mount.
+ */
+import { readdirSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
+import type { HostMount } from '../config/cluster-settings.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { readConnection } from '../host/connection.ts';
+import type { ClusterRecord } from '../state/formats.ts';
+import { defaultStateDirectory, stateFiles } from '../state/layout.ts';
+
+function authorityOf(stateDirectory: string): string | undefined {
+  return attempt(() => /certificate-authority-data: *(\S+)/.exec(readConnection(stateDirectory))?.[1]);
+}
+
+/** The source is next to its fork, unless it is the cluster of the working directory. */
+function possibleSources(stateDirectory: string): readonly string[] {
+  const parent = path.dirname(stateDirectory);
+  const siblings = (attempt(() => readdirSync(parent)) ?? []).map((name) => path.join(parent, name));
+  const bornMs = statSync(stateDirectory).birthtimeMs;
+  const isOlder = (other: string): boolean => (attempt(() => statSync(other).birthtimeMs) ?? Infinity) <= bornMs;
+  return [...siblings, path.resolve(defaultStateDirectory)].filter(
+    (other) => other !== stateDirectory && isOlder(other),
+  );
+}
+
+function sharedMount(writable: readonly HostMount[], source: string): HostMount | undefined {
+  const ofSource = attempt(() => stateFiles.record.read(source))?.spec.mounts ?? [];
+  return writable.find(({ hostPath }) => ofSource.some((mount) => mount.hostPath === hostPath));
+}
+
+/** Throws if the cluster would write to the files of its source, unless the user has named its mounts. */
+export function rejectInheritedMounts(stateDirectory: string, { spec, hasNamedMounts }: ClusterRecord): void {
+  const writable = spec.mounts.filter(({ readOnly }) => !readOnly);
+  if (hasNamedMounts === true || writable.length === 0) return;
+  const authority = authorityOf(stateDirectory);
+  if (authority === undefined) return;
+  for (const source of possibleSources(stateDirectory)) {
+    const mount = sharedMount(writable, source);
+    if (mount === undefined || authorityOf(source) !== authority) continue;
+    throw new ClusterError(
+      'boot-failed',
+      `this cluster is a copy of the one in ${source}, and would write to its files in ${mount.hostPath}`,
+      `copy that directory, and run "coxswain start --mount=COPY:${mount.nodePath}" with all mounts that the cluster needs`,
+    );
+  }
+}
