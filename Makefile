@@ -115,7 +115,7 @@ playground-site: node_modules ## Build the playground as a static site into dist
 package: build playground-site ## Build the Debian package, the npm archives and the node image into dist/package (RELEASE=1, FAST=1)
 	@deploy/package/build-all.sh $(call switch_flag,RELEASE,release) $(call switch_flag,FAST,fast)
 
-release: node_modules ## Record the cost baseline and the public interface, commit and tag VERSION, and build its packages
+release: node_modules ## Record the cost baseline, commit and tag VERSION, and build its packages
 	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.3.0' >&2; exit 2; }
 	@deploy/package/release.sh '$(VERSION)' $(COSTS) --release
 

@@ -14,9 +14,7 @@ const files = {
   // As in this repository. Otherwise npm asks the registry for its newest version, and may print a notice.
   '.npmrc': 'update-notifier=false\n',
   'docs/CHANGELOG.md': '## 2.2.0 (2026-12-30)\n',
-  'test/repository/releases/recorded/SHA256SUMS': '',
   Makefile: 'package:\n\t@test -z "$$FAILS" && mkdir -p dist/package && touch dist/package/archive.tgz\n',
-  'bin/npx': '#!/bin/sh\n',
   'dist/coxswain/start.cjs': 'console.log(process.env.OUTPUT ?? "Warning: a lesser BusyBox")',
   'deploy/fetch-clients.sh': '#!/bin/sh\necho no kubectl; exit 1\n',
   'deploy/package/build-package.sh': '#!/bin/sh\necho building; exit 3\n',
@@ -25,7 +23,7 @@ const files = {
 let repository: string;
 
 function run(script: string): SpawnSyncReturns<string> {
-  const env = { PATH: `${repository}/bin:${process.env['PATH']}`, HOME: temporaryDirectory('home-') };
+  const env = { PATH: process.env['PATH'], HOME: temporaryDirectory('home-') };
   return spawnSync('sh', ['-ec', script], { cwd: repository, env, encoding: 'utf8' });
 }
 

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Usage: release.sh VERSION RECORD-COSTS...
 #
-# Does the work of "make release": records what VERSION offers and, with the given command, its costs. It then builds
-# the packages, and tags the commit last, so that it can be run again after a failure. This is shell because it only
-# drives Git, npm and make.
+# Does the work of "make release": records the costs of VERSION with the given command. It then builds the packages,
+# and tags the commit last, so that it can be run again after a failure. This is shell because it only drives Git, npm
+# and make.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 version=$1 tag=v$1
@@ -23,9 +23,6 @@ git var GIT_COMMITTER_IDENT > /dev/null 2>&1 || fail 'Git has no committer' 'set
 [[ "$(grep -m1 '^## ' docs/CHANGELOG.md) " = "## $version "* ]] ||
   echo "Warning: the first section of docs/CHANGELOG.md, which becomes the release notes, is not that of $version" >&2
 
-npx tsx test/repository/releases/main.ts --release "$version"
-git add test/repository/releases/recorded
-commit "record what $version offers"
 "${@:2}"
 commit 'record the cost baseline'
 npm version "$version" --allow-same-version --no-git-tag-version
