@@ -47,7 +47,7 @@ export function scriptsOfInit(processDirectory: string): string | undefined {
 function initArguments(processDirectory: string, script: string): readonly string[] {
   const args = readValue(path.join(processDirectory, 'cmdline')).split('\0');
   const index = args.findIndex((arg) => arg.endsWith(`/${script}`));
-  return index >= 0 && args.includes('/usr/bin/tini-static') ? args.slice(index + 1) : [];
+  return index >= 0 && args.some((arg) => path.basename(arg) === 'tini-static') ? args.slice(index + 1) : [];
 }
 
 /** Recognizes the PID 1 of a sandbox, or of its node `name`, by its command line. This also works without cgroups. */

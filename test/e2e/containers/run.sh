@@ -31,7 +31,7 @@ jest=(node node_modules/jest/bin/jest.js --selectProjects containers --runInBand
 # The images of Ryuk and of Java's checks cannot be pulled, so the tests stop their own containers.
 export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CHECKS_DISABLE=true CLIENTS_SERVER=container
 socket=${DOCKER_HOST:-unix:///var/run/docker.sock}
-if [ -z "${ENGINE:-}" ] && curl -fsS -m 5 --unix-socket "${socket#unix://}" http://docker/_ping > /dev/null 2>&1; then
+if [ -z "${ENGINE:-}" ] && node test/support/docker/ping.mjs "${socket#unix://}"; then
   exec "${jest[@]}"
 fi
 [ "$(id -u)" = 0 ] || skip 'no Docker Engine is running, and starting one needs root'
@@ -49,7 +49,9 @@ else
   # "make test" uses only pinned programs, and installs nothing.
   if $is_smoke; then
     for program in usr/sbin/dockerd helpers/{containerd,runc}; do
-      "$programs/$program" --version > /dev/null || skip "no Docker Engine is running, and this host cannot run Debian's ${program##*/}"
+      # Any other failure of these programs fails the stage.
+      missing=$(ldd "$programs/$program" 2>&1 | grep -m1 'not found' | xargs || true)
+      [ -z "$missing" ] || skip "no Docker Engine is running, and Debian's ${program##*/} needs a library: $missing"
     done
     export PATH=$programs/helpers:$PATH
   fi
@@ -57,5 +59,5 @@ fi
 if "$programs/usr/sbin/dockerd" --version &> /dev/null; then export PATH=$programs/usr/sbin:$programs/usr/bin:$PATH; fi
 work=$(mktemp -d /tmp/coxswain-engine.XXXXXX)
 trap 'test/support/docker/engine.sh stop "$work"; rm -rf "$work"' EXIT
-test/support/docker/engine.sh start "$work" "${engine_flags[@]}" > /dev/null || skip 'the Docker Engine failed to start'
+test/support/docker/engine.sh start "$work" "${engine_flags[@]}" > /dev/null
 test/support/docker/engine.sh in "$work" bash -c 'cd "$0" && exec "$@"' "$PWD" "${jest[@]}"

@@ -11,7 +11,7 @@ verb=$1 work=$(readlink -m "$2"); shift 2
 fail() { printf 'engine: %s\n' "$1" >&2; exit 1; }
 sandbox() { (cd "$repository" && node --import tsx test/support/sandbox.ts "$1" "$work/lab"); }
 is_running() { grep -qF "/$(cat "$work/lab/cgroup")" "/proc/$(cat "$work/lab/pid")/cgroup"; } 2> /dev/null
-is_ready() { curl -fsS -m 2 --unix-socket "$work/docker.sock" http://engine/_ping > /dev/null 2>&1; }
+is_ready() { node "$here/ping.mjs" "$work/docker.sock" "$@"; }
 inside() { nsenter -t "$(cat "$work/lab/pid")" -m -n -p -u -i -- "$repository/deploy/node/join.sh" "$@"; }
 # COXSWAIN_CACHE overrides the repository's cache directory.
 programs() { "$repository/test/support/docker/fetch-docker.sh" "${COXSWAIN_CACHE:-$repository/.cache}"; }
@@ -29,10 +29,7 @@ start)
   if dockerd --help | grep -e --oom-score-adjust > /dev/null; then set -- --oom-score-adjust=0 "$@"; fi
   inside setsid -f dockerd --host "unix://$work/docker.sock" --data-root "$work/docker" --exec-root /run/docker \
     --pidfile /run/docker.pid "$@" < /dev/null >> "$work/dockerd.log" 2>&1
-  for _ in $(seq 1 600); do
-    if is_ready; then echo "DOCKER_HOST=unix://$work/docker.sock"; exit 0; fi
-    sleep 0.05
-  done
+  if is_ready 60; then echo "DOCKER_HOST=unix://$work/docker.sock"; exit 0; fi
   tail -20 "$work/dockerd.log" >&2; fail "dockerd is not responding; its log is $work/dockerd.log" ;;
 in)
   is_running || fail "no engine is running in $work; run \"engine.sh start $work\""

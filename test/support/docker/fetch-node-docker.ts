@@ -2,7 +2,7 @@
  * Usage: tsx fetch-node-docker.ts DIRECTORY
  *
  * Unpacks the Docker Engine that nodes get, unless it is there. DIRECTORY/helpers gets the programs that the engine
- * starts, so that the host needs none of them. Run "coxswain cluster images" first.
+ * and its sandbox start, so that the host needs none of them. Run "coxswain cluster images" first.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
@@ -21,12 +21,17 @@ async function fetchDocker(target: string): Promise<void> {
 async function linkHelpers(target: string): Promise<void> {
   await unpackPinned(runcPackages, path.join(target, 'runc'));
   const nodePrograms = path.resolve('.coxswain/cache/rootfs/usr/bin');
+  const withOwnLibraries = path.join(__dirname, 'node-program.sh');
   const programs = {
     containerd: path.join(nodePrograms, 'containerd'),
     'containerd-shim-runc-v2': path.join(nodePrograms, 'containerd-shim-runc-v2'),
     'docker-init': path.join(nodePrograms, 'tini-static'),
-    iptables: path.join(__dirname, 'iptables.sh'),
+    iptables: withOwnLibraries,
     runc: path.join(target, 'runc/usr/sbin/runc'),
+    // The sandbox needs these.
+    'tini-static': path.join(nodePrograms, 'tini-static'),
+    hostname: withOwnLibraries,
+    ip: withOwnLibraries,
   };
   const helpers = path.join(target, 'helpers');
   await rm(helpers, { recursive: true, force: true });
