@@ -1,7 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import path from 'node:path';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { attempt } from '../../pkg/base/errors.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
@@ -13,6 +11,7 @@ import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { processTerminal, type ProcessStreams } from '../../pkg/kubectl/host/process-terminal.ts';
 import { findPlugin, runPlugin } from '../../pkg/kubectl/host/plugins.ts';
 import { nearbyKubeconfig } from './nearby-kubeconfig.ts';
+import { allowsCredentialPlugin, readPreferences, withDefaultFlags } from './preferences.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   // All requests listen to one signal, and a drain evicts all pods concurrently. Node.js would warn of a leak.
@@ -39,10 +38,11 @@ export async function runInProcess(
       const beforeArguments = process.argv.slice(1, -argv.length);
       return await runPlugin(plugin, [process.execPath, ...process.execArgv, ...beforeArguments]);
     }
-    const { connection, rest } = splitConnectionFlags(argv);
-    warnOfPreferences(streams);
+    const preferences = readPreferences(process.env, homedir());
+    const { connection, rest } = splitConnectionFlags(withDefaultFlags(argv, preferences));
     const files = new KubeconfigFiles(connection.text('kubeconfig'));
-    const transport = new LazyTransport(() => chooseContext(files, connection), clock);
+    const allowsPlugin = (command: string): boolean => allowsCredentialPlugin(preferences, command);
+    const transport = new LazyTransport(() => chooseContext(files, connection, allowsPlugin), clock);
     try {
       const terminal = processTerminal(
         { transport, clock, namespace: namespaceOf(files, connection), context: connection.text('context') },
@@ -66,14 +66,6 @@ export async function runInProcess(
     streams.stderr.write(`${text}\n`);
     return exitCode;
   }
-}
-
-/** Upstream reads aliases and default flags from this file. */
-function warnOfPreferences({ stderr }: ProcessStreams): void {
-  const { KUBERC: named = '', KUBECTL_KUBERC: enabled } = process.env;
-  const file = named === '' ? path.join(homedir(), '.kube/kuberc') : named;
-  if (named !== 'off' && enabled !== 'false' && existsSync(file))
-    stderr.write(`Warning: this kubectl does not read ${file}; set KUBERC=off to hide this warning\n`);
 }
 
 function missingContextOf(files: KubeconfigFiles, name: string | undefined): string | undefined {

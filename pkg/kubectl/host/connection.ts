@@ -14,7 +14,7 @@ import { Failure } from '../failure.ts';
 import type { Flags } from '../flags/flags.ts';
 import { type Fields, type Kubeconfig, kubeconfigText } from '../kubeconfig/kubeconfig.ts';
 import type { MessageSocket, RequestSettings } from '../terminal.ts';
-import { withExecCredential } from './exec-credential.ts';
+import { type PluginPolicy, withExecCredential } from './exec-credential.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
 import { parseProxyUrl, proxyAgent } from './proxy-agent.ts';
 import { openWebSocket } from './web-socket.ts';
@@ -36,7 +36,7 @@ export interface ChosenContext {
 }
 
 /** Throws Failure with upstream's message if the context, cluster or user does not exist. */
-export function chooseContext(files: KubeconfigFiles, flags: Flags): ChosenContext {
+export function chooseContext(files: KubeconfigFiles, flags: Flags, allowsPlugin?: PluginPolicy): ChosenContext {
   const config = files.read();
   const inCluster = process.env['KUBERNETES_SERVICE_HOST'];
   if (config.contexts.size === 0 && inCluster !== undefined && !flags.isSet('server') && existsSync(serviceAccount))
@@ -56,7 +56,7 @@ export function chooseContext(files: KubeconfigFiles, flags: Flags): ChosenConte
   const namespace = text(context, 'namespace');
   return {
     server: flags.text('server', '') || text(cluster, 'server') || defaultServer,
-    config: () => clientConfig(cluster, user, flags),
+    config: () => clientConfig(cluster, user, flags, allowsPlugin),
     namespace: namespace === '' ? 'default' : namespace,
     proxy: flags.text('proxy-url', '') || text(cluster, 'proxy-url'),
   };
@@ -88,7 +88,7 @@ const flagFields = {
   },
 } as const;
 
-function clientConfig(cluster: Fields, user: Fields, flags: Flags): ClientConfig {
+function clientConfig(cluster: Fields, user: Fields, flags: Flags, allowsPlugin?: PluginPolicy): ClientConfig {
   const given = (names: Readonly<Record<string, string>>): Fields =>
     Object.fromEntries(
       Object.entries(names).flatMap(([name, replaced]) =>
@@ -118,7 +118,7 @@ function clientConfig(cluster: Fields, user: Fields, flags: Flags): ClientConfig
         },
       ],
     ]),
-    users: new Map([['chosen', withExecCredential({ ...user, ...given(flagFields.user) }, cluster)]]),
+    users: new Map([['chosen', withExecCredential({ ...user, ...given(flagFields.user) }, cluster, allowsPlugin)]]),
     contexts: new Map([['chosen', { cluster: 'chosen', user: 'chosen' }]]),
   };
   try {

@@ -13,6 +13,9 @@ import type { Fields } from '../kubeconfig/kubeconfig.ts';
 const group = 'client.authentication.k8s.io';
 const apiVersions = [`${group}/v1`, `${group}/v1beta1`];
 
+/** Whether the user allows a kubeconfig to run this command. */
+export type PluginPolicy = (command: string) => boolean;
+
 const credentialError = (why: string): Failure =>
   new Failure(`Unable to connect to the server: getting credentials: ${why}`);
 
@@ -68,13 +71,15 @@ function run(exec: JsonObject, apiVersion: string, cluster: Fields): JsonObject 
  * Runs the user's exec credential plugin, and returns the user's fields with the resulting token or client certificate.
  * The plugin is skipped if the user already has a token.
  */
-export function withExecCredential(user: Fields, cluster: Fields): Fields {
+export function withExecCredential(user: Fields, cluster: Fields, allowsPlugin: PluginPolicy = () => true): Fields {
   const { exec, ...rest } = user as JsonObject;
   if (!isJsonObject(exec)) return user;
   if (textOrEmpty(rest['token']) !== '') return rest;
   const apiVersion = textOrEmpty(exec['apiVersion']);
   if (!apiVersions.includes(apiVersion))
     throw new Failure(`error: exec plugin: invalid apiVersion ${JSON.stringify(apiVersion)}`);
+  const command = textOrEmpty(exec['command']);
+  if (!allowsPlugin(command)) throw credentialError(`the kuberc file does not allow the plugin "${command}"`);
   const reply = run(exec, apiVersion, cluster);
   if (reply['apiVersion'] !== apiVersion)
     throw credentialError(

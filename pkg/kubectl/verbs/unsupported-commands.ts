@@ -6,4 +6,4 @@ export const absent = (summary: string, instead: string): Command => ({
   instead,
 });
 
-export const kuberc = absent('Manage kuberc configuration files', 'pass the flags yourself');
+export const kuberc = absent('Manage kuberc configuration files', 'edit ~/.kube/kuberc');
