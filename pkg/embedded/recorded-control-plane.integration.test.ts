@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
@@ -100,6 +100,7 @@ test('record(file) writes the whole history of a control plane, without Secrets'
   const { history, text } = await open('deep/life.json.gz');
   expect(history.changes.length).toBeGreaterThan(10);
   expect(text).not.toContain(Buffer.from('hunter2').toString('base64'));
+  expect(statSync(path.join(folder, 'deep/life.json.gz')).mode & 0o777).toBe(0o600);
   // Standard tools must be able to read the file.
   expect(execFileSync('gzip', ['-t', path.join(folder, 'deep/life.json.gz')]).toString()).toBe('');
 });

@@ -29,6 +29,19 @@ function sampleHistory(): { readonly history: History; readonly steps: Steps } {
   return { history, steps };
 }
 
+test('a recording shows that a variable changed, but none of its values', () => {
+  const withPassword = (revision: number, value: string) =>
+    pod('a', revision, { spec: { containers: [{ env: [{ name: 'DB_PASSWORD', value }] }] } });
+  const history = new History();
+  history.addInitial([['pods/default/a', withPassword(1, 'hunter2')]]);
+  history.add({ revision: 2, at: second, id: 'pods/default/a', after: withPassword(2, 'hunter3') });
+  const text = recordingText(history, new Steps(), title);
+  expect(text).not.toContain('hunter');
+  const opened = new History();
+  readRecording(text, opened, new Steps());
+  expect(opened.changes[0]).toMatchObject({ before: withPassword(1, '***1'), after: withPassword(2, '***2') });
+});
+
 test('a recording round-trips the history', () => {
   const { history, steps } = sampleHistory();
   const [again, stepsAgain] = [new History(), new Steps()];

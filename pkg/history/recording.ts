@@ -5,6 +5,7 @@ import { partsOf, type ObjectId } from './change.ts';
 import type { History } from './history.ts';
 import { diffJson, applyJsonDiff, type JsonDiff } from './json-diff.ts';
 import type { Steps } from './steps.ts';
+import { ValueMask } from './value-mask.ts';
 
 const format = 'coxswain recording';
 
@@ -43,15 +44,18 @@ interface RecordingFile extends RecordingTitle {
 /** Secrets are not watched. This check keeps them out of shared files even if that changes. */
 const isSecret = (id: ObjectId): boolean => partsOf(id).resource === 'secrets';
 
-/** Serializes a history as the text of a recording. */
+/** Serializes a history as the text of a recording. People share these, so it hides what can be a credential. */
 export function recordingText(history: History, steps: Steps, { title, savedAt }: RecordingTitle): string {
-  const start = [...history.stateAfter(0)].filter(([id]) => !isSecret(id));
+  const mask = new ValueMask();
+  const start = [...history.stateAfter(0)]
+    .filter(([id]) => !isSecret(id))
+    .map(([id, object]) => [id, mask.apply(object)] as const);
   const changes = history.changes
     .filter(({ id }) => !isSecret(id))
     .map(({ revision, at, id, before, after }): ChangeRow => {
       const writer = history.writerOf(revision);
       // Two versions of an object always differ in their resourceVersion.
-      const difference = after === undefined ? null : (diffJson(before, after) ?? {});
+      const difference = after === undefined ? null : (diffJson(before && mask.apply(before), mask.apply(after)) ?? {});
       const row = [revision, Math.round(at * 1000) / 1000, id, difference] as const;
       return writer === undefined ? row : [...row, writer.user, writer.agent];
     });

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SystemClock } from '../base/clock.ts';
 import { errorCode } from '../base/errors.ts';
+import { replaceFile } from '../base/files/replace-file.ts';
 import { shellQuote } from '../base/shell/quote.ts';
 import { untilAborted } from '../base/signals.ts';
 import { CredentialFiles } from '../client/credentials.ts';
@@ -57,7 +58,7 @@ async function readRecordingText(cluster: Recordable, options: RecordOptions, si
 export async function recordCluster(cluster: Recordable, file: string, options: RecordOptions = {}): Promise<void> {
   const recording = await compressRecording(await readRecordingText(cluster, options));
   await mkdir(path.dirname(path.resolve(file)), { recursive: true });
-  await writeFile(file, recording);
+  await replaceFile(file, recording, { mode: 0o600 });
 }
 
 const fileNameMax = 80;
@@ -79,7 +80,7 @@ async function addRecording(folder: string, title: string, firstIndex: number, t
   for (let index = firstIndex; ; index++) {
     const file = path.join(folder, recordingName(title, index));
     try {
-      await writeFile(file, recording, { flag: 'wx' });
+      await writeFile(file, recording, { flag: 'wx', mode: 0o600 });
       return file;
     } catch (err) {
       if (errorCode(err) !== 'EEXIST') throw err;
