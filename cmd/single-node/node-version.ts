@@ -29,7 +29,7 @@ export async function nodeVersion(options: Options, warn: (text: string) => void
   if (options.optional('join') !== undefined) return unrecordedVersion;
   const stateFile = options.optional('state');
   const hasState = stateFile !== undefined && existsSync(stateFile);
-  const savedFile = options.optional('from') ?? (hasState ? stateFile : undefined);
+  const savedFile = hasState ? stateFile : options.optional('from');
   if (savedFile === undefined) return versionOfNewNode(options, warn);
   const { manifest } = await openNodeFile(savedFile);
   return manifest.kubernetesVersion ?? unrecordedVersion;

@@ -50,7 +50,7 @@ export const singleNodeOptions: OptionTable = {
     {
       name: 'from',
       type: 'string',
-      description: 'Restore this snapshot, from GET /saved of a control API.',
+      description: 'Restore this snapshot, from GET /saved of a control API, unless the file of --state exists.',
     },
     { name: 'tls-san', type: 'list', description: "Additional names and addresses for the API server's certificate." },
     {

@@ -47,12 +47,12 @@ run_node() {
   # The Testcontainers module passes the command of release 2.1.0, and writes the host's settings to this file.
   [ "${1:-}" != cluster ] || shift
   if [ -e /etc/coxswain/boot.env ]; then set -a; . /etc/coxswain/boot.env; set +a; fi
-  # Each start creates a new cluster, which rejects the kubeconfig of the last one.
+  # Without its state, a start creates a new cluster, which rejects the kubeconfig of the last one.
   rm -f /etc/kubernetes/admin.conf
   unlock
   mount --make-rshared /
-  mkdir -p /lib/modules /etc/kubernetes/manifests
-  set -- coxswain single-node --in-container "$@"
+  mkdir -p /lib/modules /etc/kubernetes/manifests /var/lib/coxswain
+  set -- coxswain single-node --in-container --state=/var/lib/coxswain/state.tar "$@"
   # With cgroup v1, engines mount only the container's cgroups, but create no namespace for them by default.
   is_unified || set -- unshare --cgroup "$@"
   exec "$@"

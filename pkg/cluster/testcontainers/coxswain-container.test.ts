@@ -83,6 +83,7 @@ test("the container gets the built image, the engine's settings and the user's s
       Labels: { 'io.coxswain.saved-at': 'noon' },
       Cmd: [
         'cluster',
+        '--state=',
         '--tls-san=engine.example,k8s',
         ...savedFlags,
         '--kubernetes-version=1.35',

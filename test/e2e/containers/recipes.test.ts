@@ -51,6 +51,41 @@ test('the image takes flags, and its kubeconfig works at an address that the cer
   }
 });
 
+test('the container keeps its objects, volumes and keys when it stops', () => {
+  const container = docker('run', '--detach', '--privileged', image);
+  const shell = (script: string): string => docker('exec', container, 'sh', '-ec', script);
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const script = 'echo started >> /data/log; touch /ready; exec sleep 3600';
+  const pod = {
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+    containers: [
+      {
+        name: 'keeper',
+        image: 'busybox',
+        command: ['sh', '-c', script],
+        readinessProbe: { exec: { command: ['cat', '/ready'] } },
+        volumeMounts: [{ name: 'data', mountPath: '/data' }],
+      },
+    ],
+  };
+  const items = [
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec: claim },
+    { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'keeper' }, spec: pod },
+  ];
+  try {
+    shell(
+      `kubeconfig > /first; echo '${JSON.stringify({ apiVersion: 'v1', kind: 'List', items })}' | kubectl apply -f -`,
+    );
+    shell('kubectl wait --for=condition=Ready pod/keeper --timeout=2m; kubectl create configmap last-write');
+    docker('restart', container);
+    shell('kubeconfig; kubectl wait --for=condition=Ready pod/keeper --timeout=2m');
+    expect(shell('kubectl --kubeconfig=/first get configmap last-write -o name')).toBe('configmap/last-write');
+    expect(shell('kubectl exec keeper -- cat /data/log')).toBe('started\nstarted');
+  } finally {
+    docker('rm', '--force', '--volumes', container);
+  }
+});
+
 test('without privileges, the container says what it needs', async () => {
   await expect(promisify(execFile)('docker', ['run', '--rm', image])).rejects.toThrow(/fix: .* --privileged/);
 });

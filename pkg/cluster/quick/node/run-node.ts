@@ -57,7 +57,7 @@ export interface FirstNodeOptions extends NodeSettings {
   readonly controlAddress: number | string;
   /** Persists the objects and keys between starts. */
   readonly stateFile: string | undefined;
-  /** A snapshot to restore. It takes precedence over `stateFile`. */
+  /** A snapshot to restore. It is only the first state: `stateFile` takes precedence once it exists. */
   readonly from: string | undefined;
   readonly tlsSans: readonly string[];
   readonly balancerAddresses: string | undefined;
@@ -174,7 +174,7 @@ export async function runFirstNode(
   const deps = { clock, random: new SystemRandom(), logger };
   const images = new LocalImages(nodeName, () => listUsersWith(internalKubeconfig, deps));
   const target = { node: nodeName, address, podNetworkCidr: ranges.pods[0], features, clock, logger };
-  const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
+  const from = stateFile !== undefined && pathExists(stateFile) ? stateFile : options.from;
   const saved = from === undefined ? undefined : await openSavedNode(from, target, options);
   const mounts = mountPoints().map((mount) => mount.path);
   const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images, mounts));
@@ -263,10 +263,11 @@ export async function runFirstNode(
         mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
       );
     }
-    // A node that keeps its disk would copy all of its volumes at every start.
-    await states.takeInitial({ withVolumes: stateFile === undefined });
+    // A driver resets its nodes by itself, and they would copy all of their volumes at every start.
+    await states.takeInitial({ withVolumes: isContainer || stateFile === undefined });
     // Persist new keys and a new version now, so that they survive a power failure.
-    if (saved === undefined || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
+    const isStored = saved !== undefined && from === stateFile;
+    if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
     markReady({
       states,
       images,
