@@ -1,9 +1,10 @@
 #!/bin/bash
-# Usage: install-dependencies.sh [--test]
+# Usage: install-dependencies.sh [--test | --test-all]
 #
 # Installs the npm packages, and the Debian or Ubuntu packages that the tests need. Clusters need none of the latter,
 # because nodes have their own root filesystem. With --test, installs only the tools of "make test-ci": no Java
-# and no browsers. This is shell because it runs before any dependency is installed.
+# and no browsers. With either flag, it does not fail for lack of root. This is shell because it runs before any
+# dependency is installed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scope=${1:-}
@@ -58,9 +59,9 @@ offered() {
     if has_package "$name"; then echo "$name"; return; fi
   done
 }
-# needs_root PACKAGES: fails, except under "make test-ci", which leaves out the tests that need them.
+# needs_root PACKAGES: fails, except before a run of tests, which leaves out those that need them.
 needs_root() {
-  [ "$scope" = --test ] || fail "not installed: $1" 'run "sudo make deps"'
+  [ -n "$scope" ] || fail "not installed: $1" 'run "sudo make deps"'
   echo "Some tests need packages that \"sudo make deps\" installs: $1"
 }
 # install_packages ENTRY...: fails only if a package in "needed" cannot be installed.
@@ -117,9 +118,8 @@ if [ "$(uname -s)" = Linux ]; then install_packages "${needed[@]}" "${optional[@
 if [ "$scope" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   deploy/fetch-clients.sh
-  # If one of these fails, the tests that need it are listed as left out.
-  node --import tsx test/support/fetch-etcd.ts || true
-  [ -n "${NODE24_BIN:-}" ] || test/support/fetch-node-24.sh || true
+  node --import tsx test/support/fetch-etcd.ts
+  [ -n "${NODE24_BIN:-}" ] || test/support/fetch-node-24.sh
   # Ubuntu does not package kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
     [ "$(id -u)" = 0 ] || { needs_root kubectl; exit; }

@@ -33,6 +33,7 @@ jobs:
           - { stage: upgrade, history: true }
           - { stage: macos }
           - { stage: hosts }
+          - { stage: readme-hosts, micromamba: true }
           - { stage: new-seeds }
           - { stage: new-inputs }
           - { stage: oracles, go: true }

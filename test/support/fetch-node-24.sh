@@ -10,6 +10,9 @@ if [ "$(uname -m)" != x86_64 ]; then
   echo 'Node.js 24 is pinned for x86_64 only; set NODE24_BIN for the tests that need it'
   exit
 fi
+for program in curl unzip zstd; do
+  command -v $program > /dev/null || { echo "Node.js 24 is not downloaded, because this host lacks $program"; exit; }
+done
 
 mkdir -p "$(dirname "$target")"
 work=$(mktemp -d "$target.XXXXXX")

@@ -14,17 +14,19 @@ export function coxswain(...args: readonly string[]): Promise<string> {
   return mustRun(process.execPath, [cli, ...args]);
 }
 
-/** Gives a test file a stand-in for the checkout, whose own cluster belongs to the user. */
-export function useDemoClone(name: string): DemoClone {
-  const clone = path.join(repository, '.cache', name);
-  const original = path.join(clone, '.coxswain');
-  const copy = path.join(clone, 'copy');
-
+export function demoCloneAt(clone: string): DemoClone {
   async function make(...args: readonly string[]): Promise<string> {
     // MAKEFLAGS has the variables of the "make test" that runs this file.
     const result = await runCommand('make', ['-C', clone, '--no-print-directory', ...args], { env: { MAKEFLAGS: '' } });
     return checkResult(['make', ...args], result);
   }
+  return { original: path.join(clone, '.coxswain'), copy: path.join(clone, 'copy'), make };
+}
+
+/** Gives a test file a stand-in for the checkout, whose own cluster belongs to the user. */
+export function useDemoClone(name: string): DemoClone {
+  const clone = path.join(repository, '.cache', name);
+  const { original, copy, make } = demoCloneAt(clone);
 
   async function removeClone(): Promise<void> {
     for (const stateDirectory of [copy, original].filter(existsSync)) {

@@ -1,13 +1,17 @@
 // The README's "make demo", and the Make targets that manage its cluster. The tests build on each other.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { repository } from '../../support/temporary-cluster.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { writeImageLayout } from '../cluster/load-image.ts';
-import { coxswain, useDemoClone } from './demo-clone.ts';
+import { coxswain, demoCloneAt, useDemoClone } from './demo-clone.ts';
 
-const { original, copy, make } = useDemoClone('demo');
+/** CI has already run the demo in this checkout, and names the file with its output. The tests take that cluster. */
+const demoLog = process.env['DEMO_LOG'];
+const { original, copy, make } = demoLog === undefined ? useDemoClone('demo') : demoCloneAt(repository);
 
 function kubectl(stateDirectory: string, line: string): Promise<string> {
   return coxswain('kubectl', `--kubeconfig=${stateDirectory}/kubeconfig`, ...line.split(' '));
@@ -19,7 +23,7 @@ async function waitForOutput(stateDirectory: string, line: string, text: string)
 }
 
 test('"make demo" serves nginx from real containers on three nodes', async () => {
-  const output = await make('demo', `PORT=${await freePort()}`);
+  const output = demoLog === undefined ? await make('demo', `PORT=${await freePort()}`) : readFileSync(demoLog, 'utf8');
   expect(output).not.toContain('simulated');
   expect(output.match(/ Ready .* containerd:\/\//g)).toHaveLength(3);
   expect(output).toMatch(/^Dashboard: run ".* dashboard/m);
@@ -39,8 +43,9 @@ test('"make load" provides an image that no registry has', async () => {
 test('"make fork" starts an independent copy with the same pods and images', async () => {
   await make('fork', 'TO=copy');
   await waitForOutput(copy, 'exec loaded -- /bin/busybox cat /text', 'loaded');
+  expect(await mustRun('git', ['-C', repository, 'ls-files', '--others', '--exclude-standard', copy])).toBe('');
   await kubectl(copy, 'delete service nginx-deployment');
-  await coxswain('cluster', 'down', `--state-dir=${copy}`);
+  await coxswain('cluster', 'down', '--purge', `--state-dir=${copy}`);
   expect(await kubectl(original, 'get services -o name')).toContain('service/nginx-deployment');
 });
 

@@ -7,7 +7,8 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 skip() { echo "hosts: SKIPPED, so the README's commands are untested on other systems: $1" >&2; exit 77; }
 [ "$(id -u)" = 0 ] || skip 'this needs root'
-command -v debootstrap > /dev/null || apt-get -q install -y --no-install-recommends debootstrap > /dev/null || skip 'debootstrap is not installed'
+command -v debootstrap > /dev/null || command -v apt-get > /dev/null || skip 'debootstrap is not installed'
+command -v debootstrap > /dev/null || apt-get -q install -y --no-install-recommends debootstrap > /dev/null
 unshare --mount --pid --fork true || skip 'this host cannot create namespaces'
 cache=$PWD/.cache/hosts; mkdir -p "$cache"
 failed=0 summary=() folder=
@@ -17,9 +18,9 @@ for host in "$@"; do
   echo "== $host"
   log=$cache/$host.log folder=$(mktemp -d "$cache/run.XXXXXX") clones='my projects' home=/root quick=${QUICK:-} all_commands=''
   case $host in trixie-24) clones="it's [mine], new" all_commands=1 ;; bookworm-22) home='' ;; quick) quick=1 ;; esac
-  test/platforms/hosts/make-root.sh "$host" "$cache/$host" > "$cache/$host-root.log" 2>&1 || skip "failed to create the root filesystem of $host: $(tail -n 3 "$cache/$host-root.log")"
+  test/platforms/hosts/make-root.sh "$host" "$cache/$host" > "$cache/$host-root.log" 2>&1 || { tail "$cache/$host-root.log" >&2; exit 1; }
   began=$SECONDS code=0
-  unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" 2>&1 | tee "$log" || code=$?
+  unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" new-user.sh 2>&1 | tee "$log" || code=$?
   # A cluster that was killed with its host leaves its cgroups behind.
   node --import tsx test/support/sandbox.ts sweep
   faults=

@@ -34,13 +34,18 @@ const isVerbose = names.length === 1 && !hasGroup(names);
 const status = new StatusLine(process.stdout.isTTY && !isVerbose);
 const interruption = new AbortController();
 
-function installTools(): void {
+/** Returns the installer's exit code. It succeeds on a host where it may not or cannot install packages. */
+function installTools(): number {
   const scope = toolScope(names);
-  if (scope === 'none') return;
-  const installer = spawnSync(path.resolve('deploy/install-dependencies.sh'), scope === 'ci' ? ['--test'] : [], {
-    stdio: 'inherit',
-  });
-  if (installer.status !== 0) status.print('Some tools could not be installed. The tests that need them are left out.');
+  if (scope === 'none') return 0;
+  const installer = spawnSync(
+    path.resolve('deploy/install-dependencies.sh'),
+    [scope === 'ci' ? '--test' : '--test-all'],
+    {
+      stdio: 'inherit',
+    },
+  );
+  return installer.status ?? 1;
 }
 
 async function runAndExplain(stage: Stage): Promise<StageResult> {
@@ -67,7 +72,7 @@ function runStages(stages: readonly Stage[]): Promise<readonly StageResult[]> {
 
 async function main(): Promise<number> {
   const stages = selectStages(names).map((stage): Stage => (flags.strict ? { ...stage, forbidsSkips: true } : stage));
-  if (flags.install) installTools();
+  if (flags.install && installTools() !== 0) return 1;
   isolate();
   mkdirSync(directory, { recursive: true });
   const results = await runStages(stages);

@@ -71,7 +71,7 @@ test('"all" includes the only simulation of macOS', () => {
 
 test.each([
   ['test', 'none'],
-  ['demo', 'none'],
+  ['readme', 'none'],
   ['unit', 'none'],
   ['pkg/etcd/raft/quorum.test.ts', 'none'],
   ['pkg/cel', 'none'],

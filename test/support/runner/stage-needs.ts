@@ -98,6 +98,7 @@ const probes = {
   ip: onPath('ip'),
   kubectl: onPath('kubectl'),
   make: onPath('make'),
+  micromamba: onPath('micromamba'),
   nsenter: onPath('nsenter'),
   openssl: onPath('openssl'),
   ps: onPath('ps'),

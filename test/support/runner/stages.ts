@@ -62,12 +62,11 @@ export const testStages: readonly Stage[] = [
     needs: ['nodes'],
     sharing: 'background',
   },
-  withClusters({ name: 'demo', ...jestProject('demo', except([dockerRuntime])), needs: ['make', 'nodes'] }),
   withClusters({
     name: 'docker-smoke',
     command: ['test/e2e/containers/run.sh', '--smoke'],
     isJest: true,
-    needs: ['linux', 'curl', 'docker'],
+    needs: ['linux', 'docker'],
   }),
   check('types', tsc('tsconfig.json')),
   check('format', ['npm', 'run', '--silent', 'check-format']),
@@ -92,6 +91,7 @@ export const staticChecks: readonly string[] = ['types', 'format', ...furtherChe
 
 /** `make test-ci` adds these. Both together must take at most 25 minutes on two cores. */
 export const ciStages: readonly Stage[] = [
+  withClusters({ name: 'demo', ...jestProject('demo', except([dockerRuntime])), needs: ['make', 'nodes'] }),
   withClusters({
     name: 'smoke',
     ...jestProject('smoke', except([readmeSuite, versionTests])),
@@ -213,6 +213,12 @@ export const longStages: readonly Stage[] = [
     command: ['test/platforms/hosts/run.sh', 'quick'],
     needs: ['git', 'debootstrap', 'root', 'nodes'],
     preparedBy: ['images'],
+    sharing: 'none',
+  },
+  {
+    name: 'readme-hosts',
+    command: ['test/platforms/hosts/readme.sh'],
+    needs: ['git', 'debootstrap', 'micromamba', 'root', 'rootless nodes'],
     sharing: 'none',
   },
 ];
