@@ -8,6 +8,7 @@ import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pod
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
+import { keepingOutOfGit } from '../../pkg/cluster/host/git-ignore.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
@@ -187,7 +188,7 @@ export async function forkToDirectory(line: CommandLine, session: Session): Prom
   await starting(session, undefined, () =>
     cluster.fork((spec, options) => {
       session.selector = { stateDirectory };
-      return copy.start(options, withChanges(spec, { apiPort, offline }));
+      return keepingOutOfGit(copy.stateDirectory, () => copy.start(options, withChanges(spec, { apiPort, offline })));
     }),
   );
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { JsonObject } from '../base/json.ts';
 import { OptionError } from '../base/option-error.ts';
@@ -16,7 +15,7 @@ import { defaultStateDirectory } from './state/layout.ts';
 import { hasCluster } from './state/cluster-record.ts';
 import type { ClusterHost } from './backends/backend.ts';
 import { chooseDriver, hostWarnings, openBackend } from './backends/drivers.ts';
-import { ignoreInGit } from './host/git-ignore.ts';
+import { keepingOutOfGit } from './host/git-ignore.ts';
 import { removeKubeconfig } from './host/removal.ts';
 import { rewordForLibrary } from './library-errors.ts';
 import { createHandle } from './library-handle.ts';
@@ -106,13 +105,8 @@ async function startOrReuse(start: LibraryStart, hasAnyPort: boolean): Promise<R
   if (!isNew) printWarnings(host, ignoredSettings({ ...spec, driver: cluster.spec.driver }));
   const driver = isNew ? await driverFor(start) : undefined;
   const profile = { ...profiles.library, ...(hasAnyPort && { hasAnyPort }) };
-  const isDedicated = !existsSync(stateDirectory) || path.basename(stateDirectory) === defaultStateDirectory;
-  try {
-    const running = await cluster.start({ ...options, profile }, { driver });
-    return { ...running, remove: cleanupOf(running, host) };
-  } finally {
-    if (isDedicated) await ignoreInGit(stateDirectory);
-  }
+  const running = await keepingOutOfGit(stateDirectory, () => cluster.start({ ...options, profile }, { driver }));
+  return { ...running, remove: cleanupOf(running, host) };
 }
 
 /** Returns what the commands say about a cluster that has started. */
