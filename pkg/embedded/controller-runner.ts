@@ -50,12 +50,13 @@ export class ControllerRunner {
   readonly #deps: ControllerRunnerDeps;
   #running: { readonly stop: AbortController; readonly stopped: Promise<void> } | undefined;
   #writesUntilCrash = Infinity;
-  #onCrash: () => void = () => undefined;
+  #endCountdown: (hasCrashed: boolean) => void = () => undefined;
   constructor(options: ControllerRunnerOptions, connect: () => ApiClient, deps: ControllerRunnerDeps) {
     this.#options = options;
     this.#connect = connect;
     this.#deps = deps;
     deps.faults.onWrite = ({ user }) => this.#countWrite(user);
+    deps.faults.onClear = () => this.#cancelCrash();
   }
 
   start(): void {
@@ -77,18 +78,24 @@ export class ControllerRunner {
   }
 
   async crashAfter(writes: number): Promise<void> {
-    await new Promise<void>((resolve) => {
+    const hasCrashed = await new Promise<boolean>((resolve) => {
       this.#writesUntilCrash = writes;
-      this.#onCrash = resolve;
+      this.#endCountdown = resolve;
     });
+    if (!hasCrashed) return;
     await this.stop();
     this.#writesUntilCrash = Infinity;
     this.start();
   }
 
+  #cancelCrash(): void {
+    this.#writesUntilCrash = Infinity;
+    this.#endCountdown(false);
+  }
+
   #countWrite(user: User): void {
     if (user.name !== managerName || --this.#writesUntilCrash >= 0) return;
-    this.#onCrash();
+    this.#endCountdown(true);
     throw new Error('the controllers have crashed');
   }
 

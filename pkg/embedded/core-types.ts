@@ -66,15 +66,15 @@ export interface CoreControlPlane {
   snapshot(): Snapshot;
   currentRevision(): Promise<number>;
   /**
-   * Replaces all objects with those of a snapshot. Watchers get an event for each difference. Rejects if the snapshot
-   * is from a later Kubernetes version and would lose data.
+   * Replaces all objects with those of a snapshot, and removes all injected faults. Watchers get an event for each
+   * difference. Rejects if the snapshot is from a later Kubernetes version and would lose data.
    */
   restore(snapshot: Snapshot): Promise<void>;
   /** Restores the initial state. */
   reset(): Promise<void>;
   /**
    * Crashes the controllers and the scheduler after they have made `writes` more writes, and restarts them. Resolves
-   * after the restart.
+   * after the restart, or when the faults are removed before the crash.
    */
   crashControllersAfter(writes: number): Promise<void>;
   /** Stops all components, and releases their timers and sockets. */

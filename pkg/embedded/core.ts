@@ -175,6 +175,7 @@ export async function startCore(options: CoreOptions, dependencies: CoreDependen
   const restore = async (snapshot: Snapshot): Promise<void> => {
     const converted = await convertSnapshot(snapshot, target);
     epoch++;
+    faults.clear();
     await runner.stop();
     memory.restore(converted);
     runner.start();

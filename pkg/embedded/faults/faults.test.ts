@@ -126,3 +126,31 @@ test('the immediate deletion of a pod is one write, and a hook can prevent all o
   await alice.delete(pods, key);
   expect(await Promise.all(results)).toMatchObject([{ writes: [{ operation: 'DELETE', name: 'p' }] }]);
 });
+
+describe.each([
+  ['faults.clear()', async () => controlPlane.faults.clear()],
+  ['reset()', () => controlPlane.reset()],
+  ['restore()', () => controlPlane.restore(controlPlane.snapshot())],
+])('after %s', (_, endFaults) => {
+  test('no fault or hook fails a write', async () => {
+    controlPlane.faults.failWrites({ resource: 'configmaps', status: 500 });
+    controlPlane.faults.interceptWrites(() => ({ status: 500 }));
+    await endFaults();
+    expect(await create(alice, 'a')).toHaveProperty('metadata.name', 'a');
+  });
+
+  test('reads are current', async () => {
+    controlPlane.faults.serveStale({ user: 'alice', revision: await controlPlane.currentRevision() });
+    await endFaults();
+    await create(bob, 'a');
+    expect(await names(alice, '?resourceVersion=0')).toContain('a');
+  });
+
+  test('the controllers do not crash', async () => {
+    const crash = controlPlane.crashControllersAfter(0);
+    await endFaults();
+    const manager = clientOf('system:kube-controller-manager', 'system:masters');
+    expect(await create(manager, 'a')).toHaveProperty('metadata.name', 'a');
+    await crash;
+  });
+});

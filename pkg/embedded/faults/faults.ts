@@ -41,6 +41,8 @@ export class Faults {
   }
   /** Called before each admitted write. If it throws, the write fails. */
   onWrite: (attributes: AdmissionAttributes) => void = () => undefined;
+  /** Internal: ends the faults that other parts keep. */
+  onClear: () => void = () => undefined;
 
   /** Makes the next matching write fail, or the next `times` of them. */
   failWrites(fault: WriteFault): void {
@@ -95,9 +97,11 @@ export class Faults {
     };
   }
 
-  /** Removes all pending faults, and releases held watches. */
+  /** Removes all pending faults and hooks, and releases held watches. The listeners of `onRequest` stay. */
   clear(): void {
+    this.onClear();
     this.#pending.clear();
+    this.#hooks.clear();
     this.#stale.clear();
     this.#watches.clear();
   }

@@ -121,11 +121,16 @@ export class ControlPlaneServer implements ControlActions {
   }
 
   reset(): Promise<void> {
-    return this.#serialize(() => this.controlPlane.restore(this.#initial));
+    return this.#serialize(() => this.#restoreNow(this.#initial));
   }
 
   restore(snapshot: Snapshot): Promise<void> {
-    return this.#serialize(() => this.controlPlane.restore(snapshot));
+    return this.#serialize(() => this.#restoreNow(snapshot));
+  }
+
+  async #restoreNow(snapshot: Snapshot): Promise<void> {
+    await this.controlPlane.restore(snapshot);
+    this.activeFaults.endAll();
   }
 
   save(): Promise<Buffer> {
