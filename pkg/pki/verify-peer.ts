@@ -130,5 +130,7 @@ export function connectVerified(requested: VerifiedOptions, name = requested.ser
 
 /** An HTTPS agent whose connections are made by `connectVerified`. */
 export function verifyingAgent(options: AgentOptions = {}): Agent {
-  return Object.assign(new Agent(options), { createConnection: (given: ConnectionOptions) => connectVerified(given) });
+  // `tls.connect` ignores the agent's `noDelay`, so a small write would wait 40 ms for the ACK of the one before.
+  const createConnection = (given: ConnectionOptions): TLSSocket => connectVerified(given).setNoDelay(true);
+  return Object.assign(new Agent(options), { createConnection });
 }

@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import { HttpsPeer } from '../testdata/https-peer.ts';
 import { nodeOutgoing } from './node-outgoing.ts';
 import { readToEnd } from './whole-body.ts';
@@ -49,4 +50,17 @@ test('a server is verified by its address, regardless of a forwarded Host header
     'not api.example.com',
   );
   await peer.stop();
+});
+
+test("the connection for a stream does not use Nagle's algorithm", async () => {
+  const peer = await HttpsPeer.start();
+  peer.handle = () => ({ body: {} });
+  const setNoDelay = jest.spyOn(Socket.prototype, 'setNoDelay');
+  const { hostname: host, port } = new URL(peer.url);
+  const tls = { ca: peer.ca.certPem };
+  await nodeOutgoing().upgrade({ host, port: Number(port), tls, method: 'GET', path: '/', headers: {} });
+  const remotePorts = setNoDelay.mock.contexts.map((socket) => (socket as Socket).remotePort);
+  setNoDelay.mockRestore();
+  await peer.stop();
+  expect(remotePorts).toContain(Number(port));
 });
