@@ -50,7 +50,7 @@ import {
 } from './ingress/gateway/types.ts';
 import type { Proxy } from './ingress/haproxy/proxy.ts';
 import { IngressController } from './ingress/ingress-controller.ts';
-import { defaultAnnotation, ingressControllerName } from './ingress/ingress/ingress-classes.ts';
+import { defaultAnnotation, ingressControllerName } from '../api/ingress-classes.ts';
 import type { ProxyModel } from './ingress/model.ts';
 import { activator, unusedAddOn } from './ingress/testing/activator-trial.ts';
 import { apiRegistration } from './metrics-server/registration.ts';

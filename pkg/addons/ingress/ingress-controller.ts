@@ -1,3 +1,4 @@
+import { isServed } from '../../api/ingress-classes.ts';
 import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { onRollback } from '../../base/rollbacks.ts';
@@ -7,13 +8,13 @@ import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Ingress } from '../../generated/types/networking-v1.ts';
 import type { ClusterState } from './cluster/cluster-state.ts';
 import { yieldDefaultClass } from './cluster/default-class.ts';
+import { httpsPortsOf } from './cluster/https-ports.ts';
 import { writeIngresses } from './cluster/write-status.ts';
 import { backendsOf } from './haproxy/render.ts';
 import type { Proxy } from './haproxy/proxy.ts';
 import type { IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, ProxyModel } from './model.ts';
 import { authSecretsOf, type IngressPorts } from './ingress/auth-annotations.ts';
-import { isServed } from './ingress/ingress-classes.ts';
 import { planIngressFrontend } from './plan.ts';
 import type { RouteSource } from './route-source.ts';
 
@@ -82,13 +83,15 @@ export class IngressController implements LifecycleService {
 
   async #reconcile(signal: AbortSignal): Promise<void> {
     const { client, state, others, proxy, logger } = this.#deps;
-    const { namespace, service } = this.#options;
+    const { namespace, service, ports } = this.#options;
     const changeCount = this.#changeCount;
     const ingresses = state.ingresses();
     if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
     await state.watchSecrets(ingresses.filter((row) => isServed(row, state.classes())).flatMap(authSecretsOf), signal);
-    const ingress = planIngressFrontend(ingresses, state.classes(), state.view, this.#options.ports, this.#certificate);
     const services = state.services(namespace);
+    const own = services.find(({ metadata }) => metadata.name === service);
+    const httpsPorts = httpsPortsOf(own);
+    const ingress = planIngressFrontend(ingresses, state.classes(), state.view, ports, httpsPorts, this.#certificate);
     const plans = others.map((source) => source.plan(state.view, services));
     const model: ProxyModel = { frontends: [ingress.frontend, ...plans.flatMap(({ frontends }) => frontends)] };
     const backends = [...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service]));
@@ -97,11 +100,10 @@ export class IngressController implements LifecycleService {
     this.#appliedChangeCount = changeCount;
     if (result !== 'unchanged') logger.info({ result, frontends: model.frontends.length }, 'the proxy is up to date');
     this.#report(ingress.faults);
-    const own = state.services(namespace).find(({ metadata }) => metadata.name === service);
     // Clients connect as soon as they see an address, so the proxy's own pod must be ready first.
     if (state.isStarting({ namespace, name: service })) return yieldDefaultClass(client, state.classes(), signal);
     await tryAll(
-      () => writeIngresses(client, ingress.served, own, signal),
+      () => writeIngresses(client, ingresses, new Set(ingress.served), own, signal),
       () => tryEach(plans, (plan) => plan.publish(signal)),
       () => yieldDefaultClass(client, state.classes(), signal),
     );

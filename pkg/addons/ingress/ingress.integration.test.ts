@@ -3,7 +3,7 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { describeWith, installed } from '../../base/testing/host-features.ts';
 import { ingressClasses, ingresses, services } from '../../client/resources.ts';
-import { ingressControllerName } from './ingress/ingress-classes.ts';
+import { ingressControllerName } from '../../api/ingress-classes.ts';
 import { EdgeRig, type EdgeResponse, type EdgeRequest } from './testing/edge-rig.ts';
 
 let rig: EdgeRig;
@@ -90,18 +90,19 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
       rules: [rule(`${service}.example.com`, row('/', service))],
     });
     ingress({ name: 'mine', spec: spec('web') });
-    ingress({ name: 'foreign', spec: spec('api', 'nginx') });
-    ingress({ name: 'lost', spec: spec('missing', 'coxswain'), annotations: { 'limit-rps': '5' } });
+    ingress({ name: 'foreign', spec: spec('api', 'traefik') });
+    ingress({ name: 'lost', spec: spec('missing', 'coxswain'), annotations: { 'rate-limit': '5' } });
     ingress({ name: 'guarded', spec: spec('login'), annotations: { 'auth-type': 'basic' } });
     await served('/', 'web /', 'web.example.com');
     expect(await route('/', 'api.example.com')).toBe('404');
     expect(await route('/', 'missing.example.com')).toBe('503');
     expect(await route('/', 'login.example.com')).toBe('503');
-    await rig.until('events', () => rig.events.length === 3);
+    await rig.until('events', () => rig.events.length === 4);
     expect([...rig.events].sort()).toEqual([
+      'IgnoredAnnotation: annotation nginx.ingress.kubernetes.io/rate-limit is ignored: ingress-nginx has no such annotation',
+      'IngressClassNotFound: IngressClass traefik does not exist; install its controller, set ingressClassName to coxswain, or create the class with the controller coxswain.io/ingress-controller',
       'InvalidAuthentication: annotation nginx.ingress.kubernetes.io/auth-secret: it must name a Secret in namespace shop; requests are denied',
       'ServiceNotFound: Service shop/missing does not exist',
-      'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/limit-rps is not supported and has no effect',
     ]);
   });
 
@@ -144,26 +145,28 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     expect(seen?.headers).toMatchObject({ 'x-forwarded-for': '127.0.0.1', 'x-real-ip': '127.0.0.1' });
   });
 
-  test('annotations of common charts', async () => {
-    const one = (name: string, annotations: Readonly<Record<string, string>>, path = '/', pathType?: string): void =>
-      ingress({ name, annotations, spec: { rules: [rule(`${name}.example.com`, row(path, 'web', pathType))] } });
-    one('rewrite', { 'rewrite-target': '/$2' }, '/api(/|$)(.*)', 'ImplementationSpecific');
-    one('flat', { 'rewrite-target': '/' }, '/app');
-    one('away', { 'permanent-redirect': 'https://elsewhere.example.com/100%' });
-    one('private', { 'whitelist-source-range': '10.0.0.0/8' });
-    one('small', { 'proxy-body-size': '1k' });
-    one('sticky', { affinity: 'cookie', 'session-cookie-name': 'route' });
-    one('vhost', { 'upstream-vhost': 'inner.example.com' });
-    await served('/api/v1/items?x=1', 'web /v1/items?x=1', 'rewrite.example.com');
-    expect(await route('/API', 'rewrite.example.com')).toBe('web /');
-    expect(await route('/app/x', 'flat.example.com')).toBe('web /');
-    const away = await get('/', 'away.example.com');
-    expect([away.status, away.headers.location]).toEqual([301, 'https://elsewhere.example.com/100%']);
-    expect(await route('/', 'private.example.com')).toBe('403');
-    const large = { method: 'POST', body: 'x'.repeat(2000) };
-    expect(await route('/', 'small.example.com', large)).toBe('413');
-    expect((await get('/', 'sticky.example.com')).headers['set-cookie']?.[0]).toMatch(/^route=\w+; path=\/; HttpOnly/);
-    expect((await get('/', 'vhost.example.com')).seen?.headers.host).toBe('inner.example.com');
+  test('serves the class nginx until another controller has it', async () => {
+    const rules = (host: string): object[] => [rule(host, row('/', 'web'))];
+    const address = (name: string): unknown => rig.object(ingresses, 'shop', name)?.status.loadBalancer?.ingress?.[0];
+    ingress({ name: 'field', spec: { ingressClassName: 'nginx', rules: rules('field.test') } });
+    rig.server.seed(ingresses, {
+      metadata: { name: 'legacy', namespace: 'shop', annotations: { 'kubernetes.io/ingress.class': 'nginx' } },
+      spec: { rules: rules('legacy.test') },
+      status: {},
+    } as never);
+    await served('/', 'web /', 'field.test');
+    await served('/', 'web /', 'legacy.test');
+    await rig.until('both have an address', () => address('field') !== undefined && address('legacy') !== undefined);
+
+    const install = (name: string): unknown =>
+      rig.server.seed(ingressClasses, { metadata: { name }, spec: { controller: 'k8s.io/ingress-nginx' } } as never);
+    install('public');
+    await served('/', '404', 'legacy.test');
+    expect(await route('/', 'field.test')).toBe('web /');
+    install('nginx');
+    await served('/', '404', 'field.test');
+    await rig.until('neither has an address', () => address('field') === undefined && address('legacy') === undefined);
+    expect(rig.events).toEqual([]);
   });
 
   test('proxies WebSocket upgrades and gRPC with HTTP/2 trailers', async () => {

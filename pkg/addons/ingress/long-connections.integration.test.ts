@@ -14,7 +14,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { describeWith, installed } from '../../base/testing/host-features.ts';
 import { createSelfSigned } from '../../pki/certificates.ts';
 import { ingressClasses, ingresses } from '../../client/resources.ts';
-import { ingressControllerName } from './ingress/ingress-classes.ts';
+import { ingressControllerName } from '../../api/ingress-classes.ts';
 import { EdgeRig } from './testing/edge-rig.ts';
 
 /** A real process starts in each test. */

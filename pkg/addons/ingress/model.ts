@@ -13,10 +13,10 @@ export interface Frontend {
   /** How many labels `*` in a host matches: one in an Ingress, any number in the Gateway API. */
   readonly wildcardLabels: 'one' | 'many';
   /**
-   * How incoming forwarding headers are handled. An Ingress drops them, as ingress-nginx does, so that clients cannot
-   * spoof their address. A Gateway appends to them.
+   * A Gateway appends to the incoming forwarding headers. For an Ingress, paths are normalized for matching, and the
+   * action `forward` sets those headers.
    */
-  readonly forwarded: 'drop' | 'append';
+  readonly kind: 'ingress' | 'gateway';
   readonly sections: readonly Section[];
 }
 
@@ -74,13 +74,14 @@ export interface Route {
   readonly targets: readonly Target[];
   /** Breaks ties between equal matches: the lowest creation time wins, then name, then position. */
   readonly order: readonly [created: string, name: string, position: number];
-  /** Access is restricted, so another spelling of the path must not lead to another route. */
-  readonly isGuarded?: boolean;
+  /** If set, it decides before the match does. The highest wins. */
+  readonly precedence?: number;
 }
 
 export interface Match {
   readonly path: {
-    readonly kind: 'exact' | 'prefix' | 'regex';
+    /** A `prefix` ends at a slash, and a `start` anywhere. */
+    readonly kind: 'exact' | 'prefix' | 'start' | 'regex';
     readonly value: string;
     /** Applies to regular expressions. */
     readonly ignoreCase?: boolean;
@@ -88,6 +89,7 @@ export interface Match {
   readonly method?: string;
   readonly headers?: readonly ValueMatch[];
   readonly query?: readonly ValueMatch[];
+  readonly cookies?: readonly ValueMatch[];
 }
 
 export interface ValueMatch {
@@ -104,18 +106,43 @@ export interface Target {
 /** A Service port with the actions applied to its requests. Equal backends are merged in the proxy. */
 export interface Backend {
   /** If unset, an action sends the response. */
-  readonly service?: ServicePortKey;
+  readonly service?: ServicePortKey | undefined;
   /** One server in place of a Service. Its address can be a DNS name. */
-  readonly external?: Server;
-  readonly protocol?: BackendProtocol;
+  readonly external?: Server | undefined;
+  readonly protocol?: BackendProtocol | undefined;
   /** For `https`, `h2` and `tcp`. */
   readonly tls?: BackendTls;
   readonly actions?: readonly Action[];
-  readonly serverTimeoutMs?: number;
-  readonly connectTimeoutMs?: number;
-  /** Name of a cookie that keeps a client on one endpoint. */
-  readonly stickyCookie?: string;
+  readonly serverTimeoutMs?: number | undefined;
+  readonly connectTimeoutMs?: number | undefined;
+  /** For idle WebSockets. */
+  readonly tunnelTimeoutMs?: number | undefined;
+  readonly stickyCookie?: StickyCookie | undefined;
+  /** Requests with the same key go to the same endpoint. */
+  readonly hashKey?: Template | undefined;
+  readonly retries?: Retries | undefined;
 }
+
+/** A cookie that keeps a client on one endpoint. */
+export interface StickyCookie {
+  readonly name: string;
+  readonly path: string | undefined;
+  readonly domain: string | undefined;
+  readonly sameSite: string | undefined;
+  readonly maxAgeSeconds: number | undefined;
+  readonly expiresSeconds: number | undefined;
+  /** Over HTTPS, it is always secure. */
+  readonly isSecure: boolean;
+}
+
+export interface Retries {
+  readonly count: number;
+  /** These responses are retried, as well as failed connections. */
+  readonly statuses: readonly number[];
+}
+
+/** For each port at which clients reach the HTTP frontend, the one at which they reach HTTPS. The last row wins. */
+export type HttpsPorts = readonly { readonly http: number; readonly https: number }[];
 
 /** How a backend's certificate is verified. */
 export interface BackendTls {
@@ -140,12 +167,34 @@ export type Action =
   | { readonly kind: 'remove-header'; readonly on: Side; readonly name: string }
   | { readonly kind: 'set-path'; readonly value: string }
   | { readonly kind: 'replace-prefix'; readonly prefix: string; readonly value: string }
-  | { readonly kind: 'replace-path'; readonly pattern: string; readonly value: string }
+  | {
+      readonly kind: 'format-header';
+      readonly on: Side;
+      readonly name: string;
+      readonly value: Template;
+      /** If set, existing headers of that name stay. */
+      readonly adds?: 'always' | 'on-success';
+    }
+  /** Changes a header of the response. `\1` in the value is the pattern's first group. */
+  | { readonly kind: 'replace-header'; readonly name: string; readonly pattern: string; readonly value: string }
+  /** `$1` in the target and in the value of X-Forwarded-Prefix is the pattern's first group. */
+  | {
+      readonly kind: 'rewrite';
+      readonly pattern: string;
+      readonly target: string;
+      readonly forwardedPrefix: string | undefined;
+    }
+  /** Describes the client to the backend. `isNginx` also applies nginx's limits and its other headers. */
+  | { readonly kind: 'forward'; readonly isNginx: boolean }
   /** Mirrors all requests, or a fraction of them, and ignores the response. */
   | { readonly kind: 'mirror'; readonly url: string; readonly share: number }
   | { readonly kind: 'allow-from' | 'deny-from'; readonly ranges: readonly string[] }
   | { readonly kind: 'limit-body'; readonly bytes: number }
-  | { readonly kind: 'require-https'; readonly status: number }
+  | { readonly kind: 'limit-response-headers'; readonly bytes: number }
+  | ({ readonly kind: 'limit-connections' } & ClientLimit)
+  | ({ readonly kind: 'limit-requests'; readonly periodSeconds: number; readonly burst: number } & ClientLimit)
+  | { readonly kind: 'require-https'; readonly ports: HttpsPorts; readonly keepsTrailingSlash: boolean }
+  | { readonly kind: 'redirect-to'; readonly status: number; readonly location: Template }
   | {
       readonly kind: 'redirect';
       readonly status: number;
@@ -153,18 +202,27 @@ export type Action =
       readonly scheme?: 'http' | 'https';
       readonly host?: string;
       readonly port?: number;
-      /** A complete URL to use instead. */
-      readonly location?: string;
-      /** Only for this path. */
-      readonly onlyPath?: string;
     }
   /** CORS: responds to preflight requests and adds the headers to each response. */
-  | { readonly kind: 'allow-origins'; readonly headers: readonly (readonly [name: string, value: string])[] }
+  | {
+      readonly kind: 'allow-origins';
+      /** Regular expressions. If undefined, all origins are allowed. */
+      readonly origins: readonly string[] | undefined;
+      readonly headers: readonly (readonly [name: string, value: string])[];
+    }
   | CrossOriginPolicy
   | BasicAuth
   | ExternalAuth
   | ClientCertificateAuth
   | { readonly kind: 'answer'; readonly status: number; readonly text: string };
+
+/** A limit for each client address. Backends with the same zone share it. */
+interface ClientLimit {
+  readonly zone: string;
+  readonly count: number;
+  /** Address ranges without the limit. */
+  readonly exempt: readonly string[];
+}
 
 /** CORS for a list of origins. In each list, `*` allows whatever the client requests. */
 export interface CrossOriginPolicy {
@@ -215,11 +273,30 @@ export interface ClientCertificateAuth {
 }
 
 /** A text with parts of the request. */
-export type Template = readonly (string | { readonly variable: Variable })[];
+export type Template = readonly TemplatePart[];
 
-export type Variable = 'scheme' | 'host' | 'authority' | 'method' | 'path' | 'query' | 'uri' | 'escapedUri' | 'client';
+export type TemplatePart =
+  | string
+  | { readonly variable: Variable }
+  | { readonly field: 'header' | 'cookie' | 'parameter'; readonly name: string };
 
-type Side = 'request' | 'response';
+/** `portSuffix` and `search` include their colon or question mark, and are empty if the request has none. */
+export type Variable =
+  | 'scheme'
+  | 'host'
+  | 'authority'
+  | 'port'
+  | 'portSuffix'
+  | 'method'
+  | 'path'
+  | 'query'
+  | 'search'
+  | 'uri'
+  | 'escapedUri'
+  | 'client'
+  | 'requestId';
+
+export type Side = 'request' | 'response';
 
 export interface Server {
   readonly address: string;

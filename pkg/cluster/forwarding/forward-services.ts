@@ -2,14 +2,16 @@ import { existsSync, unwatchFile, watchFile } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { formatHostPorts, hostPortsAnnotation } from '../../api/published-ports.ts';
 import { sleep } from '../../base/clock.ts';
 import { attempt } from '../../base/errors.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
-import type { ClientDependencies } from '../../client/api-client.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { Informer, keepLabels } from '../../client/informer.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
+import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
@@ -54,6 +56,7 @@ interface Open {
 const lookAgainMs = 500;
 /** How soon a mapping of a port below 1024 takes effect after the user has allowed such ports. */
 const privilegedRetryMs = 2_000;
+const ingressService = 'kube-system/ingress';
 const serviceLabel = 'kubernetes.io/service-name';
 
 /** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
@@ -150,6 +153,8 @@ export class ServiceForwarder implements Runnable {
       const reservedPorts = hostNetworkPorts(slices.list(), this.#options.nodes);
       await this.sync(informer.list(), classes.list(), mappings, withEndpoints, reservedPorts);
       if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
+      const ingress = informer.get(ingressService);
+      if (ingress !== undefined && withEndpoints.has(ingressService)) await this.#annotate(client, ingress, signal);
     };
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
     try {
@@ -158,6 +163,24 @@ export class ServiceForwarder implements Runnable {
       if (file !== undefined) unwatchFile(file, onMappings);
       client.close();
     }
+  }
+
+  /** Tells the ingress controller its ports on the host. */
+  async #annotate(client: ApiClient, service: Service, signal: AbortSignal): Promise<void> {
+    const ports = new Map<number, number>();
+    for (const { plan, listener } of this.#open.values()) {
+      const isIngress = plan.service === ingressService && plan.kind === 'LoadBalancer';
+      if (isIngress && listener !== undefined) ports.set(plan.servicePort, listener.port);
+    }
+    const text = formatHostPorts(ports);
+    if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;
+    await patchUnchanged(
+      client,
+      services,
+      service,
+      { metadata: { annotations: { [hostPortsAnnotation]: text } } },
+      signal,
+    );
   }
 
   /** Returns undefined until kubeadm has finished, because the API server rejects the administrator until then. */

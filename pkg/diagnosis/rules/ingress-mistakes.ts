@@ -1,4 +1,6 @@
+import { needsRegex, nginxAnnotations, rewriteTarget } from '../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../api/ingress-auth.ts';
+import { ingressControllerName, nginxControllerName, servingClass } from '../../api/ingress-classes.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { HTTPIngressPath, Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
 import { selects } from '../causes/destinations.ts';
@@ -13,21 +15,15 @@ import { codeList, text, type Context } from './problem.ts';
 
 const ingressResource = 'ingresses.networking.k8s.io';
 export const classResource = 'ingressclasses.networking.k8s.io';
-export const ownController = 'coxswain.io/ingress-controller';
-export const classAnnotation = 'kubernetes.io/ingress.class';
 
-export function ingressClassOf({ metadata, spec }: Ingress, { cluster }: Context): IngressClass | undefined {
-  const wanted = spec?.ingressClassName ?? metadata.annotations?.[classAnnotation];
-  return objectsOf<IngressClass>(cluster, classResource).find(([, { metadata: own }]) =>
-    wanted === undefined
-      ? own.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true'
-      : own.name === wanted,
-  )?.[1];
+export function ingressClassOf(ingress: Ingress, { cluster }: Context): IngressClass | undefined {
+  const classes = objectsOf<IngressClass>(cluster, classResource).map(([, ingressClass]) => ingressClass);
+  return servingClass(ingress, classes);
 }
 
 /** Other controllers have other annotations, and their own rules for paths. */
 const isLikeNginx = (ingress: Ingress, context: Context): boolean =>
-  [ownController, 'k8s.io/ingress-nginx'].includes(ingressClassOf(ingress, context)?.spec?.controller ?? '');
+  [ingressControllerName, nginxControllerName].includes(ingressClassOf(ingress, context)?.spec?.controller ?? '');
 const annotationOf = ({ metadata }: Ingress, name: string): string | undefined =>
   metadata.annotations?.[annotationPrefix + name] || undefined;
 
@@ -43,9 +39,18 @@ const routesOf = ({ spec }: Ingress): readonly Route[] =>
 const serviceOf = ({ metadata }: Ingress, { backend }: Route, { cluster }: Context): Service | undefined =>
   cluster.get(`services/${metadata.namespace}/${backend.service?.name}`) as Service | undefined;
 
+/** One path that needs it makes all paths of its host regular expressions, also those of other Ingresses. */
+function isRegexHost(host: string, { cluster }: Context): boolean {
+  return objectsOf<Ingress>(cluster, ingressResource).some(([, ingress]) =>
+    routesOf(ingress).some(
+      (route) => route.host === host && needsRegex(nginxAnnotations(ingress.metadata.annotations), route.path),
+    ),
+  );
+}
+
 function routeMistake(ingress: Ingress, route: Route, context: Context): Text | undefined {
   const { path, pathType, backend } = route;
-  const target = annotationOf(ingress, 'rewrite-target');
+  const target = rewriteTarget(nginxAnnotations(ingress.metadata.annotations), path);
   const groups = path.match(/\((?!\?)/g)?.length ?? 0;
   const group = target?.match(/\$\d/g)?.find((one) => Number(one[1]) > groups);
   if (group !== undefined && routesOf(ingress).every((one) => (one.path.match(/\(/g)?.length ?? 0) < Number(group[1])))
@@ -53,7 +58,7 @@ function routeMistake(ingress: Ingress, route: Route, context: Context): Text | 
       `\`rewrite-target\` refers to \`${group}\`, but the path \`${path}\` has no such group, so the rest of each URL is lost.`,
       `\`rewrite-target\`이 참조하는 \`${group}\` 그룹이 \`${path}\` 경로에 없어 URL의 나머지 부분이 사라집니다.`,
     );
-  if (target === undefined && annotationOf(ingress, 'use-regex') !== 'true' && /[*(]/.test(path))
+  if (/[*(]/.test(path) && !isRegexHost(route.host, context))
     return text(
       `The path \`${path}\` is matched as literal text. Use a plain prefix, or set \`${annotationPrefix}use-regex\`.`,
       `\`${path}\` 경로는 글자 그대로 비교됩니다. 단순한 접두사를 쓰거나 \`${annotationPrefix}use-regex\`를 설정하세요.`,

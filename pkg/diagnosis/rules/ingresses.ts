@@ -1,11 +1,13 @@
+import { nginxAnnotations, rejectedAnnotation } from '../../api/ingress-annotations.ts';
 import { annotationPrefix, authAnnotationsOf, rejectedAuthAnnotation } from '../../api/ingress-auth.ts';
+import { classAnnotation, ingressControllerName, isOtherClass } from '../../api/ingress-classes.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import type { Ingress, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
+import type { Ingress, IngressClass, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
 import type { Text } from '../model/language.ts';
 import { objectsOf } from '../model/model.ts';
 import { describeCommand, listCommand } from './commands.ts';
-import { classAnnotation, ingressClassOf, classResource, ingressMistake, ownController } from './ingress-mistakes.ts';
+import { ingressClassOf, classResource, ingressMistake } from './ingress-mistakes.ts';
 import { objectProblem } from './object-problem.ts';
 import { relatedResources } from '../model/related.ts';
 import { similarName } from '../model/similar-name.ts';
@@ -138,9 +140,9 @@ function missingCertificate({ metadata, spec }: Ingress, context: Context): Find
 
 /** Finds what makes Coxswain's controller respond with 503. It reports that in one event, which expires. */
 function unsupportedFeature(ingress: Ingress, context: Context): Finding | undefined {
-  const { cluster, related } = context;
+  const { related } = context;
   const { name, namespace = '', annotations = {} } = ingress.metadata;
-  if (ingressClassOf(ingress, context)?.spec?.controller !== ownController) return undefined;
+  if (ingressClassOf(ingress, context)?.spec?.controller !== ingressControllerName) return undefined;
   const secret = ['auth-secret', 'auth-tls-secret']
     .flatMap((key) => authAnnotationsOf(annotations).get(key)?.replace(`${namespace}/`, '') || [])
     .find((one) => related.find('Secret', { namespace, name: one })?.length === 0);
@@ -156,24 +158,14 @@ function unsupportedFeature(ingress: Ingress, context: Context): Finding | undef
       ),
       nextStep: listCommand('secrets', namespace),
     };
-  const [annotation, fault] = rejectedAuthAnnotation(authAnnotationsOf(annotations)) ?? [];
-  const alias = backendsOf(ingress).find(
-    ([, backend]) => (cluster.get(`services/${namespace}/${backend.name}`) as Service | undefined)?.spec?.externalName,
-  )?.[1].name;
-  if (annotation === undefined && alias === undefined) return undefined;
+  const [annotation, fault] =
+    rejectedAuthAnnotation(authAnnotationsOf(annotations)) ?? rejectedAnnotation(nginxAnnotations(annotations)) ?? [];
+  if (annotation === undefined) return undefined;
   return {
-    ...summary(
-      annotation ? 'UnsupportedAnnotation' : 'UnsupportedBackend',
-      `Ingress ${name} responds with 503`,
-      `${name} 인그레스가 503으로 응답합니다`,
-    ),
+    ...summary('UnsupportedAnnotation', `Ingress ${name} responds with 503`, `${name} 인그레스가 503으로 응답합니다`),
     reasoning: text(
-      annotation
-        ? `Coxswain's ingress controller rejects \`${annotationPrefix}${annotation}\`: ${fault}.`
-        : `Coxswain's ingress controller does not support the ExternalName Service \`${alias}\` as a backend.`,
-      annotation
-        ? `Coxswain의 인그레스 컨트롤러가 \`${annotationPrefix}${annotation}\` 어노테이션을 거부합니다: ${fault}.`
-        : `Coxswain의 인그레스 컨트롤러는 ExternalName 서비스(\`${alias}\`)를 백엔드로 지원하지 않습니다.`,
+      `Coxswain's ingress controller rejects \`${annotationPrefix}${annotation}\`: ${fault}.`,
+      `Coxswain의 인그레스 컨트롤러가 \`${annotationPrefix}${annotation}\` 어노테이션을 거부합니다: ${fault}.`,
     ),
     nextStep: describeCommand(`ingresses.networking.k8s.io/${namespace}/${name}`),
   };
@@ -197,9 +189,22 @@ function unknownClass(ingress: Ingress, classes: readonly string[], context: Con
           `\`${classAnnotation}: ${legacy}\` names no IngressClass`,
           `\`${classAnnotation}: ${legacy}\`에 해당하는 IngressClass가 없습니다`,
         );
+  return joined(
+    text(
+      `${fault.en}. Set \`ingressClassName\`. Available classes: ${codeList(classes)}.`,
+      `${fault.ko}. \`ingressClassName\`을 설정하세요. 사용 가능한 클래스: ${codeList(classes)}.`,
+    ),
+    classRemedy(legacy, context),
+  );
+}
+
+/** Coxswain's controller serves any class that names it, so the manifests can stay as they are. */
+function classRemedy(wanted: string | undefined, { cluster }: Context): Text | undefined {
+  const hasOwnClass = objectsOf<IngressClass>(cluster, classResource).some(([, row]) => !isOtherClass(row));
+  if (wanted === undefined || !hasOwnClass) return undefined;
   return text(
-    `${fault.en}. Set \`ingressClassName\`. Available classes: ${codeList(classes)}.`,
-    `${fault.ko}. \`ingressClassName\`을 설정하세요. 사용 가능한 클래스: ${codeList(classes)}.`,
+    `To serve it with Coxswain's controller, create the IngressClass \`${wanted}\` with \`controller: ${ingressControllerName}\`.`,
+    `Coxswain의 컨트롤러로 처리하려면 \`controller: ${ingressControllerName}\` 값으로 \`${wanted}\` 인그레스클래스를 만드세요.`,
   );
 }
 
@@ -214,16 +219,19 @@ function unserved(ingress: Ingress, context: Context): Finding | undefined {
   const nextStep = isListed
     ? listCommand('ingressclasses')
     : describeCommand(`ingresses.networking.k8s.io/${metadata.namespace}/${name}`);
-  if (isListed && wanted !== undefined && !classes.includes(wanted))
+  if (isListed && wanted !== undefined && ingressClassOf(ingress, context) === undefined)
     return {
       ...summary(
         'IngressClassNotFound',
         `Ingress ${name} uses IngressClass ${wanted}, which does not exist`,
         `${name} 인그레스가 참조하는 ${wanted} 인그레스클래스가 없습니다`,
       ),
-      reasoning: text(
-        `Install that ingress controller, or change \`ingressClassName\`. Available classes: ${codeList(classes) || 'none'}.`,
-        `해당 인그레스 컨트롤러를 설치하거나 \`ingressClassName\` 값을 바꾸세요. 사용 가능한 클래스: ${codeList(classes) || '없음'}.`,
+      reasoning: joined(
+        text(
+          `Install that ingress controller, or change \`ingressClassName\`. Available classes: ${codeList(classes) || 'none'}.`,
+          `해당 인그레스 컨트롤러를 설치하거나 \`ingressClassName\` 값을 바꾸세요. 사용 가능한 클래스: ${codeList(classes) || '없음'}.`,
+        ),
+        classRemedy(wanted, context),
       ),
       nextStep,
     };

@@ -16,7 +16,7 @@ type StoredEvent = Event & ApiObject;
 const covered = [
   /^(ReplicaSet|StatefulSet|DaemonSet|Job) FailedCreate$/,
   /^Job (BackoffLimitExceeded|DeadlineExceeded)$/,
-  /^Ingress (Service|Port)NotFound$/,
+  /^Ingress (Service|Port|IngressClass)NotFound$/,
   /^HorizontalPodAutoscaler Failed(Get|Compute)/,
 ];
 

@@ -14,10 +14,11 @@ export interface StatusRow {
   readonly status: object;
 }
 
-/** Updates the status of Ingresses with the Service's addresses. */
+/** Writes the Service's addresses into the served Ingresses, and removes them from the others. */
 export async function writeIngresses(
   client: ApiClient,
-  served: readonly Ingress[],
+  all: readonly Ingress[],
+  served: ReadonlySet<Ingress>,
   service: Service | undefined,
   signal: AbortSignal,
 ): Promise<void> {
@@ -26,9 +27,13 @@ export async function writeIngresses(
     ({ type, value }): IngressLoadBalancerIngress => (type === 'Hostname' ? { hostname: value } : { ip: value }),
   );
   if (ingress.length === 0) return;
-  const rows = served
-    .filter(({ status }) => !sameJson(status.loadBalancer?.ingress, ingress))
-    .map((object) => ({ resource: ingresses as Resource, object, status: { loadBalancer: { ingress } } }));
+  const rows = all
+    .filter((object) => served.has(object) !== sameJson(object.status?.loadBalancer?.ingress, ingress))
+    .map((object) => ({
+      resource: ingresses as Resource,
+      object,
+      status: { loadBalancer: { ingress: served.has(object) ? ingress : null } },
+    }));
   await writeStatuses(client, rows, signal);
 }
 

@@ -45,7 +45,7 @@ export function frontendsOf(
         },
       ],
       wildcardLabels: 'many',
-      forwarded: 'append',
+      kind: 'gateway',
       sections: http.map((row) => ({ hostname: hostnameOf(row), routes: routesOf(row) })),
     };
   });

@@ -1,24 +1,10 @@
 /** The rules that authenticate requests. Each rejects a request unless lua-script.ts has approved it. */
-import type { BasicAuth, ClientCertificateAuth, ExternalAuth, Template, Variable } from '../model.ts';
+import type { BasicAuth, ClientCertificateAuth, ExternalAuth } from '../model.ts';
 import { backendName, digestOf, type ConfigFiles } from './config-files.ts';
 import { authHeader, authCookiesMax } from './lua-script.ts';
 import { line, literal, word } from './quoting.ts';
+import { format } from './templates.ts';
 import { clientCaId } from './tls-options.ts';
-
-const samples: Readonly<Record<Variable, string>> = {
-  scheme: 'var(txn.scheme)',
-  host: 'var(txn.host)',
-  authority: 'req.hdr(host)',
-  method: 'method',
-  path: 'path',
-  query: 'query',
-  uri: 'pathq',
-  escapedUri: 'pathq,url_enc',
-  client: 'src',
-};
-
-const format = (template: Template): string =>
-  word(template.map((part) => (typeof part === 'string' ? literal(part) : `%[${samples[part.variable]}]`)).join(''));
 
 const respond = (status: number, text: string): string =>
   `http-request return status ${status} content-type text/plain string ${line(text)}`;

@@ -1,23 +1,38 @@
 import type { Action, Backend, CrossOriginPolicy } from '../model.ts';
 import { basicAuthRules, clientCertificateRules, externalAuthRules } from './auth-rules.ts';
 import type { ConfigFiles } from './config-files.ts';
+import {
+  allowOriginsRules,
+  formatHeaderRules,
+  forwardRules,
+  limitBodyRules,
+  rateLimitRules,
+  requireHttpsRules,
+  rewriteRules,
+  stickyCookieRules,
+} from './ingress-rules.ts';
 import { anyOf, escapeRegex, line, literal, word } from './quoting.ts';
+import { format } from './templates.ts';
 
 /** Used in place of no timeout, because HAProxy warns about a proxy without one. */
 const noTimeoutMs = 24 * 3_600_000;
 
 /** The lines of a backend, without its servers. */
 export function backendRules({ actions = [], ...backend }: Backend, config: ConfigFiles): readonly string[] {
-  const { serverTimeoutMs, connectTimeoutMs, stickyCookie } = backend;
+  const { serverTimeoutMs, connectTimeoutMs, tunnelTimeoutMs, stickyCookie, hashKey, retries } = backend;
+  const timeout = (name: string, ms: number | undefined): readonly string[] =>
+    ms === undefined ? [] : [`timeout ${name} ${Math.min(ms || noTimeoutMs, noTimeoutMs)}ms`];
   return [
-    ...(serverTimeoutMs === undefined
+    ...timeout('server', serverTimeoutMs),
+    ...timeout('connect', connectTimeoutMs),
+    ...timeout('tunnel', tunnelTimeoutMs),
+    ...(stickyCookie === undefined ? [] : stickyCookieRules(stickyCookie)),
+    ...(hashKey === undefined
       ? []
-      : [`timeout server ${serverTimeoutMs === 0 ? noTimeoutMs : Math.min(serverTimeoutMs, noTimeoutMs)}ms`]),
-    ...(connectTimeoutMs === undefined ? [] : [`timeout connect ${Math.min(connectTimeoutMs, noTimeoutMs)}ms`]),
-    // The value is computed from the endpoint's address, so it stays valid when the list of endpoints changes.
-    ...(stickyCookie === undefined
+      : [`http-request set-var-fmt(txn.key) ${format(hashKey)}`, 'balance hash var(txn.key)', 'hash-type consistent']),
+    ...(retries === undefined
       ? []
-      : [`cookie ${word(stickyCookie)} insert indirect nocache httponly dynamic`, 'dynamic-cookie-key endpoint']),
+      : [`retries ${retries.count}`, ['retry-on conn-failure empty-response', ...new Set(retries.statuses)].join(' ')]),
     ...actions.flatMap((action) => rulesOf(action, backend.protocol === 'tcp', config)),
   ];
 }
@@ -32,8 +47,14 @@ function rulesOf(action: Action, isTcp: boolean, config: ConfigFiles): readonly 
       return [`http-${action.on} del-header ${word(action.name)}`];
     case 'set-path':
       return [`http-request set-path ${word(literal(action.value))}`];
-    case 'replace-path':
-      return [`http-request replace-path ${word(action.pattern)} ${word(literal(action.value))}`];
+    case 'format-header':
+      return formatHeaderRules(action);
+    case 'replace-header':
+      return [`http-response replace-header ${action.name} ${word(action.pattern)} ${word(literal(action.value))}`];
+    case 'rewrite':
+      return rewriteRules(action);
+    case 'forward':
+      return forwardRules(action);
     case 'replace-prefix':
       return [replacePrefix(action.prefix, action.value)];
     case 'mirror': {
@@ -56,20 +77,20 @@ function rulesOf(action: Action, isTcp: boolean, config: ConfigFiles): readonly 
     case 'cors':
       return corsRules(action);
     case 'limit-body':
-      return [
-        `http-request deny deny_status 413 if { req.hdr_val(content-length) gt ${Math.min(action.bytes, Number.MAX_SAFE_INTEGER)} }`,
-      ];
+      return limitBodyRules(action);
+    case 'limit-response-headers':
+      return [`http-response deny deny_status 502 if { res.hdrs,length gt ${Math.min(action.bytes, 2 ** 31)} }`];
+    case 'limit-requests':
+    case 'limit-connections':
+      return rateLimitRules(action, config);
     case 'require-https':
-      return [`http-request redirect scheme https code ${action.status} unless { ssl_fc }`];
+      return requireHttpsRules(action);
     case 'redirect':
       return [redirect(action)];
+    case 'redirect-to':
+      return [`http-request redirect code ${action.status} location ${format(action.location)}`];
     case 'allow-origins':
-      return [
-        'http-request return status 204 if { method OPTIONS } { req.hdr(access-control-request-method) -m found }',
-        ...action.headers.map(
-          ([name, value]) => `http-after-response set-header ${word(name)} ${word(literal(value))}`,
-        ),
-      ];
+      return allowOriginsRules(action);
     case 'answer':
       return [`http-request return status ${action.status} content-type text/plain string ${line(action.text)}`];
   }
@@ -124,15 +145,12 @@ function replacePrefix(prefix: string, value: string): string {
     : `http-request replace-path ${word(`^${from}(/.*)?$`)} ${word(`${to}\\1`)}`;
 }
 
-function redirect({ scheme, host, port, status, location, onlyPath }: Extract<Action, { kind: 'redirect' }>): string {
-  const condition = onlyPath === undefined ? '' : ` if { path -m str -- ${word(onlyPath)} }`;
-  if (location !== undefined)
-    return `http-request redirect code ${status} location ${word(literal(location))}${condition}`;
+function redirect({ scheme, host, port, status }: Extract<Action, { kind: 'redirect' }>): string {
   const origin = [
     scheme ?? '%[var(txn.scheme)]',
     '://',
     host === undefined ? '%[var(txn.host)]' : literal(host),
     port === undefined ? '' : `:${port}`,
   ].join('');
-  return `http-request redirect code ${status} location ${word(`${origin}%[pathq]`)}${condition}`;
+  return `http-request redirect code ${status} location ${word(`${origin}%[pathq]`)}`;
 }

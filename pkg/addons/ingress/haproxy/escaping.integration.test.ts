@@ -19,7 +19,7 @@ function configErrors(match: Partial<Match>, actions: readonly Action[]): string
   } as const;
   const sections = [{ hostname: '', routes: [route] }];
   const model: ProxyModel = {
-    frontends: [{ name: 'f', ports: [{ port: 80 }], wildcardLabels: 'one', forwarded: 'drop', sections }],
+    frontends: [{ name: 'f', ports: [{ port: 80 }], wildcardLabels: 'one', kind: 'ingress', sections }],
   };
   const options = { directory, socketDirectory: directory, ipv6: false, accessLog: false, slotsOf: () => [] };
   for (const [name, text] of Object.entries(render(model, options).files))

@@ -50,7 +50,7 @@ describe('route table', () => {
       name: 'f',
       ports: [],
       wildcardLabels: 'one',
-      forwarded: 'drop',
+      kind: 'ingress',
       sections: [{ hostname: '', routes }],
     };
     return routeTable(frontend, ({ backend }) => backend.service?.name ?? '');
@@ -96,9 +96,9 @@ test('user input cannot inject a directive', () => {
 
 test('a number that is too large for HAProxy is clamped', () => {
   const config = new ConfigFiles({ directory: '/', socketDirectory: '/' });
-  expect(backendRules({ actions: [{ kind: 'limit-body', bytes: 1e29 }] }, config)).toEqual([
+  expect(backendRules({ actions: [{ kind: 'limit-body', bytes: 1e29 }] }, config)).toContain(
     'http-request deny deny_status 413 if { req.hdr_val(content-length) gt 9007199254740991 }',
-  ]);
+  );
   expect(backendRules({ serverTimeoutMs: 1e15, connectTimeoutMs: 1e15 }, config)).toEqual([
     'timeout server 86400000ms',
     'timeout connect 86400000ms',
@@ -126,7 +126,7 @@ describe('Proxy', () => {
         name: 'f',
         ports: [{ port: 8080 }],
         wildcardLabels: 'one',
-        forwarded: 'drop',
+        kind: 'ingress',
         sections: [
           {
             hostname: '',

@@ -28,19 +28,57 @@ end, 1)`;
 
 /** Computes the path that most servers would see, for routing. The request is unchanged. */
 const normalizePath = `core.register_action("normalize-path", { "http-req" }, function(txn)
-  local path = txn.sf:path():gsub("%%(%x%x)", function(hex)
-    local code = tonumber(hex, 16)
-    return code > 32 and code < 127 and code ~= 37 and string.char(code) or "%" .. hex:upper()
+  local raw = txn.sf:path()
+  local is_bad = raw:find("%%00") or raw:gsub("%%%x%x", ""):find("%%")
+  local path = raw:gsub("%%(%x%x)", function(hex)
+    local character = string.char(tonumber(hex, 16))
+    return character:find("[^!-~]") == nil and character:find("[%%?#]") == nil and character or "%" .. hex:upper()
   end)
   local kept, last = {}, ""
   for segment in path:gmatch("/([^/]*)") do
     last = segment
-    if segment == ".." then kept[#kept] = nil
+    if segment == ".." then is_bad, kept[#kept] = is_bad or #kept == 0, nil
     elseif segment ~= "" and segment ~= "." then kept[#kept + 1] = segment end
   end
   if last == "" or last == "." or last == ".." then kept[#kept + 1] = "" end
   txn:set_var("txn.path", "/" .. table.concat(kept, "/"))
+  if is_bad then txn:set_var("txn.is_bad_path", true) end
 end)`;
+
+/** A leaky bucket for each zone and client, as in nginx. All are forgotten when there are 10,000. */
+const limitRequests = `local buckets, bucket_count = {}, 0
+
+core.register_action("limit-requests", { "http-req" }, function(txn, zone, per_second, burst)
+  local key, time = zone .. " " .. txn.sf:src(), core.now()
+  local now, bucket = time.sec + time.usec / 1e6, buckets[key]
+  local excess = bucket and math.max(0, bucket.excess - (now - bucket.time) * tonumber(per_second) + 1) or 0
+  if excess > tonumber(burst) then return txn:set_var("txn.is_limited", true) end
+  if not bucket and bucket_count >= 10000 then buckets, bucket_count = {}, 0 end
+  buckets[key], bucket_count = { excess = excess, time = now }, bucket_count + (bucket and 0 or 1)
+end, 3)`;
+
+/** Counts a body of unknown length. A filter cannot respond while data flows, so it aborts the request at its end. */
+const limitBody = `local BodyLimit = { id = "limit-body", flags = filter.FLT_CFG_FL_HTX }
+BodyLimit.__index = BodyLimit
+
+function BodyLimit:new() return setmetatable({}, BodyLimit) end
+
+function BodyLimit:http_headers(txn, message)
+  if message:is_resp() then return end
+  self.remaining = txn:get_var("txn.body_limit")
+  if self.remaining then filter.register_data_filter(self, message.channel) end
+end
+
+function BodyLimit:http_payload(txn, message)
+  self.remaining = self.remaining - #(message:body(0, -1) or "")
+  if self.remaining < 0 then txn:set_var("txn.is_too_large", true) end
+end
+
+function BodyLimit:http_end(txn, message)
+  if not message:is_resp() and self.remaining and self.remaining < 0 then return filter.ERROR end
+end
+
+core.register_filter("limit-body", BodyLimit, function(class) return class end)`;
 
 /** Hashes are slow by design, so up to 1,000 correct passwords are remembered. */
 const checkPassword = `local alphabet = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -112,7 +150,7 @@ local function auth_request(txn, backend, method)
     ["x-original-url"] = clean("txn.scheme") .. "://" .. txn.sf:req_hdr("host") .. txn.sf:pathq(),
     ["x-original-method"] = txn.sf:method(),
     ["x-auth-request-redirect"] = clean("txn.auth_redirect"),
-    ["x-forwarded-for"] = txn.sf:src(),
+    ["x-forwarded-for"] = txn:get_var("txn.client"),
     ["x-sent-from"] = "nginx-ingress-controller",
   }
   local dropped = { ["transfer-encoding"] = true, upgrade = true, expect = true, te = true }
@@ -201,4 +239,6 @@ core.register_action("check-certificate", { "http-req" }, function(txn, ca, dept
   txn.http:req_set_header("ssl-client-cert", escape(pem, "[^%w-]"))
 end, 3)`;
 
-export const luaScript = `${[mirror, normalizePath, checkPassword, checkRequest, checkCertificate].join('\n\n')}\n`;
+const parts = [mirror, normalizePath, limitRequests, limitBody, checkPassword, checkRequest, checkCertificate];
+
+export const luaScript = `${parts.join('\n\n')}\n`;

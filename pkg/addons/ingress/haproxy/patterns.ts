@@ -10,6 +10,11 @@ export function isPattern(text: string): boolean {
   return attempt(() => RE2JS.compile(text)) !== undefined;
 }
 
+/** As `isPattern`, but also accepts the lookaheads of PCRE, which paths for ingress-nginx use. */
+export function isPathPattern(text: string): boolean {
+  return isPattern(text.replace(/\(\?[=!]/g, '(?:'));
+}
+
 const quoted = /\\Q([\s\S]*?)(?:\\E|$)/y;
 const codePoint = /\\x(?:\{([0-9A-Fa-f]+)\}|([0-9A-Fa-f]{2}))/y;
 const setInClass = /\[:\^?\w+:\]|\\[dDsSwW]|\\[pP](?:\{[^}]*\}|.)/y;

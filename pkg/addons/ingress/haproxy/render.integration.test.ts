@@ -30,7 +30,7 @@ testWith(installed('/usr/sbin/haproxy'))('the proxy takes long lists of sources 
           name: 'f',
           ports: [{ port: 8080 }],
           wildcardLabels: 'many',
-          forwarded: 'append',
+          kind: 'gateway',
           sections: [
             {
               hostname: '',

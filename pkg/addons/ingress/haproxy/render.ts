@@ -16,7 +16,8 @@ import {
   type Row,
 } from './route-table.ts';
 import type { Slot } from './server-slots.ts';
-import { anyOf, argument, word } from './quoting.ts';
+import { argument, word } from './quoting.ts';
+import { variableRules } from './templates.ts';
 
 export interface Rendered {
   /** Keyed by file name. `haproxy.cfg` refers to the other files under `directory`. */
@@ -75,7 +76,7 @@ export function render(model: ProxyModel, options: RenderOptions): Rendered {
     ),
   );
   const text = [
-    globalSection(model, options, config),
+    globalSection(model, bufferSettings([...backends.values()]), options, config),
     ...model.frontends
       .filter(({ sections }) => sections.length > 0)
       .map((frontend) => renderFrontend(frontend, options, config)),
@@ -96,8 +97,27 @@ function addressOf(port: number, { ipv6 }: RenderOptions): string {
   return ipv6 ? `:::${port} v4v6` : `:${port}`;
 }
 
+/** nginx accepts this much of a request's headers. */
+const headerBytesMin = 32 * 1024;
+/** Every active connection has buffers of this size. */
+const headerBytesMax = 256 * 1024;
+/** Room for the headers that rules add. */
+const addedBytes = 8 * 1024;
+
+/** All headers of a message must fit into one buffer, whose size is global. Gateways alone keep HAProxy's default. */
+function bufferSettings(backends: readonly Backend[]): string {
+  const actions = backends.flatMap((backend) => backend.actions ?? []);
+  if (!actions.some(({ kind }) => kind === 'forward')) return '';
+  const wanted = actions.reduce(
+    (bytes, action) => (action.kind === 'limit-response-headers' ? Math.max(bytes, action.bytes) : bytes),
+    headerBytesMin,
+  );
+  return `\n  tune.bufsize ${Math.min(wanted, headerBytesMax) + addedBytes}\n  tune.maxrewrite ${addedBytes}`;
+}
+
 function globalSection(
   { frontends }: ProxyModel,
+  buffers: string,
   { directory, socketDirectory, accessLog }: RenderOptions,
   config: ConfigFiles,
 ): string {
@@ -112,14 +132,13 @@ function globalSection(
   hard-stop-after 1h
   ssl-default-bind-options ssl-min-ver TLSv1.2
   ssl-server-verify none
-  lua-load ${config.add('actions.lua', luaScript)}${sessionCache}
+  lua-load ${config.add('actions.lua', luaScript)}${sessionCache}${buffers}
 
 defaults
   mode http
   log global
   ${accessLog ? 'option httplog' : 'option dontlog-normal'}
   option idle-close-on-response
-  option forwardfor
   option redispatch 1
   retries 3
   retry-on conn-failure empty-response
@@ -131,11 +150,18 @@ defaults
   timeout http-keep-alive 60s`;
 }
 
-/**
- * Headers in which proxies describe the client, in lower case as HAProxy stores them. CGI-style applications treat an
- * underscore as a hyphen.
- */
-const forwardedNames = '^(forwarded|x[-_](forwarded|original[-_]forwarded|real[-_]ip|scheme)([-_].*)?)$';
+const gatewayRules: readonly string[] = [
+  'option forwardfor',
+  'http-request set-header X-Forwarded-Proto %[var(txn.scheme)]',
+  'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
+  'http-request set-header X-Real-IP %[src]',
+];
+
+const ingressRules: readonly string[] = [
+  ...variableRules,
+  'http-request set-var(txn.host) var(txn.host),rtrim(.)',
+  "http-request lua.normalize-path if { path -m sub -- '%' // /. }",
+];
 
 function renderFrontend(frontend: Frontend, options: RenderOptions, config: ConfigFiles): string {
   const { name } = frontend;
@@ -157,16 +183,13 @@ function renderFrontend(frontend: Frontend, options: RenderOptions, config: Conf
       return `bind ${address}${port.certificates === undefined ? '' : ` ${tlsOptions(port, config)} alpn h2,http/1.1`}`;
     }),
     ...clientCaRules(frontend.ports, config),
-    ...(frontend.forwarded === 'drop' ? [`http-request del-header '${forwardedNames}' -m reg`] : []),
     'http-request set-var(txn.scheme) str(http)',
     'http-request set-var(txn.scheme) str(https) if { ssl_fc }',
-    'http-request set-header X-Forwarded-Proto %[var(txn.scheme)]',
-    'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
-    'http-request set-header X-Real-IP %[src]',
     // Retrying these could repeat a side effect. Failed connection attempts are still retried.
     'http-request disable-l7-retry if { method POST PATCH }',
     'http-request set-var(txn.host) req.hdr(host),field(1,:),lower',
     'http-request set-var(txn.path) path',
+    ...(frontend.kind === 'ingress' ? ingressRules : gatewayRules),
     ...lookups(frontend, table, map),
     ...choiceRules(table.groups),
     'use_backend %[var(txn.backend)] if { var(txn.backend) -m found }',
@@ -193,10 +216,6 @@ function lookups(
       ? []
       : [`${host} var(txn.host),${wildcard}(${map('wildcards', table.wildcards)})`]),
     ...(table.hosts.length === 0 ? [] : [`${host} var(txn.host),map_str(${map('hosts', table.hosts)})`]),
-    ...anyOf('guarded-host', 'var(txn.section) -m str', table.guardedHosts),
-    ...(table.guardedHosts.length === 0
-      ? []
-      : ["http-request lua.normalize-path if guarded-host { path -m sub -- '%' // /. }"]),
     ...(table.prefixes.length === 0
       ? []
       : [`${route} var(txn.section),concat(|,txn.path,/),map_beg(${map('prefixes', table.prefixes)})`]),
@@ -235,18 +254,20 @@ function choiceRule(group: string, choice: number, { match, targets }: Choice): 
 }
 
 /** Returns anonymous ACL expressions, without the surrounding braces. */
-function conditionsOf({ path, method, headers = [], query = [] }: Partial<Match>): readonly string[] {
+function conditionsOf({ path, method, headers = [], query = [], cookies = [] }: Partial<Match>): readonly string[] {
   return [
     ...(path === undefined ? [] : [pathCondition(path)]),
     ...(method === undefined ? [] : [`method ${word(method)}`]),
     ...headers.map((row) => valueCondition(`req.fhdr(${argument(row.name)})`, row)),
     ...query.map((row) => valueCondition(`url_param(${argument(row.name)}),url_dec(1)`, row)),
+    ...cookies.map((row) => valueCondition(`req.cook(${argument(row.name)})`, row)),
   ];
 }
 
 function pathCondition({ kind, value, ignoreCase = false }: Match['path']): string {
   if (kind === 'regex') return `var(txn.path) -m reg${ignoreCase ? ' -i' : ''} -- ${word(value)}`;
   if (kind === 'exact') return `var(txn.path) -m str -- ${word(value)}`;
+  if (kind === 'start') return `var(txn.path) -m beg -- ${word(value)}`;
   return `var(txn.path),concat(/) -m beg -- ${word(value.endsWith('/') ? value : `${value}/`)}`;
 }
 

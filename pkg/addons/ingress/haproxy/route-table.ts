@@ -17,8 +17,6 @@ export interface RouteTable {
   readonly wildcards: readonly Row[];
   /** The id of requests for any other host. */
   readonly anyHost: string | undefined;
-  /** The ids of the hosts that have a guarded route. */
-  readonly guardedHosts: readonly string[];
   readonly exact: readonly Row[];
   readonly prefixes: readonly Row[];
   readonly groups: readonly Group[];
@@ -55,17 +53,18 @@ export function coversHost(outer: string, inner: string, labels: Frontend['wildc
   return inner.endsWith(outer.slice(1)) && rest !== '' && (labels === 'many' || !rest.includes('.'));
 }
 
-const pathRank = { exact: 1, regex: 0, prefix: 0 } as const;
+const pathRank = { exact: 1, regex: 0, prefix: 0, start: 0 } as const;
 const lengthOf = ({ path }: Match): number => path.value.length;
 
 /** The precedence that the Gateway API prescribes; an Ingress uses only its path part. */
 export function compareRoutes(a: Route, b: Route): number {
   const counted = (of: (match: Match) => number): number => of(b.match) - of(a.match);
   return (
+    (b.precedence ?? 0) - (a.precedence ?? 0) ||
     counted(({ path }) => pathRank[path.kind]) ||
     counted(lengthOf) ||
     counted(({ method }) => (method === undefined ? 0 : 1)) ||
-    counted(({ headers = [] }) => headers.length) ||
+    counted(({ headers = [], cookies = [] }) => headers.length + cookies.length) ||
     counted(({ query = [] }) => query.length) ||
     compareOrder(a.order, b.order)
   );
@@ -96,17 +95,19 @@ function hostsOf({ sections, wildcardLabels }: Frontend): readonly Host[] {
 
 const withSlash = (path: string): string => (path.endsWith('/') ? path : `${path}/`);
 
+const prefixKey = ({ kind, value }: Match['path']): string => (kind === 'start' ? value : withSlash(value));
+
 function coversPath({ path: outer }: Match, { path: inner }: Match): boolean {
   if (outer.kind === 'exact') return inner.kind === 'exact' && inner.value === outer.value;
-  return withSlash(inner.value).startsWith(withSlash(outer.value));
+  return prefixKey(inner).startsWith(prefixKey(outer));
 }
 
-function isUnconditional({ method, headers = [], query = [] }: Match): boolean {
-  return method === undefined && headers.length === 0 && query.length === 0;
+function isUnconditional({ method, headers = [], query = [], cookies = [] }: Match): boolean {
+  return method === undefined && headers.length + query.length + cookies.length === 0;
 }
 
 function distinctPaths(routes: readonly Route[]): readonly Match[] {
-  const keyOf = ({ path: { kind, value } }: Match): string => (kind === 'exact' ? `=${value}` : withSlash(value));
+  const keyOf = ({ path }: Match): string => (path.kind === 'exact' ? `=${path.value}` : prefixKey(path));
   return [...new Map(routes.map(({ match }) => [keyOf(match), match])).values()];
 }
 
@@ -126,7 +127,6 @@ export function routeTable(frontend: Frontend, nameOf: (target: Target) => strin
   const exact: Row[] = [];
   const prefixes: Row[] = [];
   const groups = new Map<string, Group>();
-  const guardedHosts: string[] = [];
   let anyHost: string | undefined;
   const valueOf = (choices: readonly Choice[]): string => {
     const [first] = choices;
@@ -145,7 +145,6 @@ export function routeTable(frontend: Frontend, nameOf: (target: Target) => strin
     if (hostname === '') anyHost = id;
     else if (hostname.startsWith('*')) wildcards.push([hostname.slice(1), id]);
     else hosts.push([hostname, id]);
-    if (routes.some(({ isGuarded }) => isGuarded === true)) guardedHosts.push(id);
     // Patterns cannot be looked up: all routes of such a host are tried in turn.
     if (routes.some(({ match }) => match.path.kind === 'regex')) {
       prefixes.push([`${id}|/`, valueOf(choicesOf(routes, true))]);
@@ -157,10 +156,10 @@ export function routeTable(frontend: Frontend, nameOf: (target: Target) => strin
         false,
       );
       if (match.path.kind === 'exact') exact.push([`${id}|${match.path.value}`, valueOf(choices)]);
-      else prefixes.push([`${id}|${withSlash(match.path.value)}`, valueOf(choices)]);
+      else prefixes.push([`${id}|${prefixKey(match.path)}`, valueOf(choices)]);
     }
   }
-  return { hosts, wildcards, anyHost, guardedHosts, exact, prefixes, groups: [...groups.values()] };
+  return { hosts, wildcards, anyHost, exact, prefixes, groups: [...groups.values()] };
 }
 
 const isAlways = (match: Partial<Match>): boolean =>

@@ -1,237 +1,204 @@
-import { parseCidr } from '../../../api/addresses.ts';
-import { annotationPrefix as prefix } from '../../../api/ingress-auth.ts';
-import { parseIp } from '../../../base/ip-address.ts';
-import type { Action, BackendProtocol } from '../model.ts';
+import { nginxAnnotations, rejectedAnnotation } from '../../../api/ingress-annotations.ts';
+import { annotationPrefix } from '../../../api/ingress-auth.ts';
+import { asksForNginx } from '../../../api/ingress-classes.ts';
+import { checkDns1123Subdomain } from '../../../api/names.ts';
+import type { Ingress } from '../../../generated/types/networking-v1.ts';
+import { isPattern, toPcre } from '../haproxy/patterns.ts';
+import type { Action, Backend, Side } from '../model.ts';
+import { isNginxAnnotation } from './annotation-names.ts';
+import { AnnotationValues, InvalidAnnotation, validTemplate } from './annotation-values.ts';
+import { backendSettings } from './backend-annotations.ts';
+import { crossOrigin, headerActions } from './header-annotations.ts';
+import { parseUrlTemplate } from './templates.ts';
 
-/** The settings from an Ingress's annotations, with the names that most charts use. */
+export interface Canary {
+  readonly weight: number;
+  readonly totalWeight: number;
+  readonly header: string | undefined;
+  /** Selects the canary by the header. If unset, the values `always` and `never` apply. */
+  readonly headerValue: { readonly kind: 'exact' | 'regex'; readonly value: string } | undefined;
+  readonly cookie: string | undefined;
+  /** Whether a session stays with the canary or the stable backend. */
+  readonly isSticky: boolean;
+}
+
+/** The settings from an Ingress's annotations, except those of auth-annotations.ts. */
 export interface IngressSettings {
-  readonly regex: boolean;
-  readonly rewriteTarget: string | undefined;
+  /** Whether the defaults of ingress-nginx apply. */
+  readonly isNginx: boolean;
+  /** By their names without the prefix. */
+  readonly values: ReadonlyMap<string, string>;
+  readonly hostAliases: readonly string[];
+  readonly canary: Canary | undefined;
+  readonly passesTlsThrough: boolean;
   /** If undefined, requests are redirected to HTTPS when the host has a certificate. */
   readonly redirectToHttps: boolean | undefined;
-  readonly protocol: BackendProtocol | undefined;
-  readonly serverTimeoutMs: number | undefined;
-  readonly connectTimeoutMs: number | undefined;
-  readonly stickyCookie: string | undefined;
-  readonly hostAliases: readonly string[];
-  readonly canary:
-    | {
-        readonly weight: number;
-        readonly header: string | undefined;
-        /** The header value that selects the canary. If unset, the values `always` and `never` apply. */
-        readonly value: string | undefined;
-      }
-    | undefined;
-  readonly passesTlsThrough: boolean;
-  /** The checks of the client's address. */
+  readonly keepsTrailingSlash: boolean;
+  readonly redirectsWww: boolean;
+  readonly appRoot: string | undefined;
+  readonly forwardedPrefix: string | undefined;
+  readonly backend: Backend;
+  /** These come before the checks of the client, so that a CORS preflight needs no credentials. */
+  readonly openActions: readonly Action[];
+  readonly rateLimits: readonly Action[];
   readonly sourceChecks: readonly Action[];
-  /** These come before authentication, so that a CORS preflight needs no credentials. */
-  readonly actions: readonly Action[];
-  /** These come after it. */
-  readonly headerActions: readonly Action[];
-  /** Messages about annotations that have no effect. */
-  readonly faults: readonly string[];
+  readonly headerActions: Readonly<Record<Side, readonly Action[]>>;
+  readonly warnings: readonly string[];
+  /** If set, the Ingress responds with 503 for this reason. */
+  readonly rejection?: string;
 }
 
-type Values = ReadonlyMap<string, string>;
+const nginxBodyBytes = 1024 ** 2;
+const nginxResponseHeaderBytes = 4096;
+const traefikMiddlewares = 'traefik.ingress.kubernetes.io/router.middlewares';
+const otherControllers = /^(?:ingress\.kubernetes\.io|nginx\.org|konghq\.com|haproxy\.org|traefik\.[\w.]+)\//;
+/** Traefik's names for the ports, and its switch for TLS. Both ports serve every host here. */
+const traefikPorts = /\/router\.(?:entrypoints|tls)$/;
 
-const protocols: Readonly<Record<string, BackendProtocol>> = {
-  HTTP: 'http',
-  AUTO_HTTP: 'http',
-  HTTPS: 'https',
-  GRPC: 'h2c',
-  GRPCS: 'h2',
-};
+/** Ingress objects are immutable in the cache, so each is read once. */
+const cache = new WeakMap<Ingress, IngressSettings>();
 
-/** Unsupported annotations that do not affect responses, such as nginx buffering. */
-const harmless = new Set([
-  'proxy-buffering',
-  'proxy-buffer-size',
-  'proxy-buffers-number',
-  'proxy-busy-buffers-size',
-  'proxy-max-temp-file-size',
-  'proxy-request-buffering',
-  'proxy-http-version',
-  'client-body-buffer-size',
-  'websocket-services',
-  'proxy-next-upstream',
-  'proxy-next-upstream-tries',
-  'proxy-next-upstream-timeout',
-  'enable-access-log',
-  'enable-global-auth',
-  'ssl-ciphers',
-  'ssl-prefer-server-ciphers',
-]);
-
-const known = new Set([
-  'rewrite-target',
-  'use-regex',
-  'ssl-redirect',
-  'force-ssl-redirect',
-  'backend-protocol',
-  'proxy-read-timeout',
-  'proxy-send-timeout',
-  'proxy-connect-timeout',
-  'proxy-body-size',
-  'affinity',
-  'affinity-mode',
-  'session-cookie-name',
-  'session-cookie-path',
-  'server-alias',
-  'upstream-vhost',
-  'x-forwarded-prefix',
-  'permanent-redirect',
-  'permanent-redirect-code',
-  'temporal-redirect',
-  'app-root',
-  'whitelist-source-range',
-  'allowlist-source-range',
-  'denylist-source-range',
-  'ssl-passthrough',
-  'enable-cors',
-  'cors-allow-origin',
-  'cors-allow-methods',
-  'cors-allow-headers',
-  'cors-allow-credentials',
-  'cors-max-age',
-  'canary',
-  'canary-weight',
-  'canary-by-header',
-  'canary-by-header-value',
-]);
-
-const isOn = (text: string | undefined): boolean => text?.toLowerCase() === 'true';
-
-/** Parses an nginx size with the unit k, m or g. Zero means no limit. */
-function bytesOf(text: string): number | undefined {
-  const match = /^(\d+)([kmg]?)$/i.exec(text.trim());
-  if (match === null) return undefined;
-  return Number(match[1]) * { '': 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 }[(match[2] ?? '').toLowerCase()]!;
+export function readAnnotations(ingress: Ingress): IngressSettings {
+  const settings = cache.get(ingress) ?? readOrReject(ingress);
+  cache.set(ingress, settings);
+  return settings;
 }
 
-function secondsOf(values: Values, faults: string[], ...names: readonly string[]): number | undefined {
-  const found = names.flatMap((name) => {
-    const text = values.get(name);
-    if (text === undefined) return [];
-    const match = /^(\d+)s?$/.exec(text.trim());
-    if (match === null) faults.push(`annotation ${prefix}${name} is ignored: "${text}" is not a number of seconds`);
-    return match === null ? [] : [Number(match[1])];
-  });
-  return found.length === 0 ? undefined : Math.max(...found) * 1000;
+function readOrReject(ingress: Ingress): IngressSettings {
+  const { annotations = {} } = ingress.metadata;
+  const values = nginxAnnotations(annotations);
+  // A rejected Ingress keeps its hosts and paths, so that their requests do not reach another one.
+  const rejected = (rejection: string): IngressSettings => {
+    const routing = [...values].filter(([name]) => ['use-regex', 'canary', 'server-alias'].includes(name));
+    return { ...read(ingress, new Map(routing)), values, rejection };
+  };
+  if (annotations[traefikMiddlewares] && !asksForNginx(ingress)) {
+    return rejected(`annotation ${traefikMiddlewares}: it needs Traefik`);
+  }
+  try {
+    const unsupported = rejectedAnnotation(values);
+    if (unsupported !== undefined) throw new InvalidAnnotation(...unsupported);
+    return read(ingress, values);
+  } catch (err) {
+    if (!(err instanceof InvalidAnnotation)) throw err;
+    return rejected(err.message);
+  }
 }
 
-/** Reads all annotations except those of auth-annotations.ts. */
-export function readAnnotations(annotations: Readonly<Record<string, string>> = {}): IngressSettings {
-  const values: Values = new Map(
-    Object.entries(annotations).flatMap(([name, value]) =>
-      // Charts render unset values as empty strings.
-      name.startsWith(prefix) && !name.startsWith(`${prefix}auth-`) && value.trim() !== ''
-        ? [[name.slice(prefix.length), value] as const]
-        : [],
-    ),
-  );
-  const unknown = [...values.keys()].filter((name) => !known.has(name) && !harmless.has(name));
-  const faults = unknown.map((name) => `annotation ${prefix}${name} is not supported and has no effect`);
-  const rewriteTarget = values.get('rewrite-target');
-  const protocolName = values.get('backend-protocol')?.toUpperCase();
-  const protocol = protocolName === undefined ? undefined : protocols[protocolName];
-  if (protocolName !== undefined && protocol === undefined)
-    faults.push(`annotation ${prefix}backend-protocol is ignored: use one of ${Object.keys(protocols).join(', ')}`);
-  const redirects = values.get('ssl-redirect');
+function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSettings {
+  const isNginx = asksForNginx(ingress);
+  const values = new AnnotationValues(texts);
+  for (const name of texts.keys()) {
+    if (!isNginxAnnotation(name)) values.warn(name, 'ingress-nginx has no such annotation');
+  }
+  checkRewriteTarget(values);
+  const isHttpsOff = values.flag('ssl-redirect') === false;
   return {
-    regex: isOn(values.get('use-regex')) || /\$\d/.test(rewriteTarget ?? ''),
-    rewriteTarget,
-    redirectToHttps: isOn(values.get('force-ssl-redirect'))
-      ? true
-      : redirects === undefined || isOn(redirects)
-        ? undefined
-        : false,
-    protocol,
-    serverTimeoutMs: secondsOf(values, faults, 'proxy-read-timeout', 'proxy-send-timeout'),
-    connectTimeoutMs: secondsOf(values, faults, 'proxy-connect-timeout'),
-    stickyCookie:
-      values.get('affinity') === 'cookie' ? (values.get('session-cookie-name') ?? 'INGRESSCOOKIE') : undefined,
-    hostAliases: (values.get('server-alias') ?? '')
-      .split(',')
-      .map((name) => name.trim())
-      .filter((name) => name !== ''),
-    canary: isOn(values.get('canary'))
-      ? {
-          weight: Math.min(100, Number(values.get('canary-weight') ?? 0) || 0),
-          header: /^[\w.-]+$/.exec(values.get('canary-by-header') ?? '')?.[0],
-          value: values.get('canary-by-header-value') || undefined,
-        }
-      : undefined,
-    passesTlsThrough: isOn(values.get('ssl-passthrough')),
-    sourceChecks: sourceChecks(values, faults),
-    actions: [...bodyLimit(values, faults), ...redirections(values), ...crossOrigin(values)],
-    headerActions: headers(values),
-    faults,
+    isNginx,
+    values: texts,
+    hostAliases: hostAliases(values),
+    canary: canary(values),
+    passesTlsThrough: values.flag('ssl-passthrough') === true,
+    redirectToHttps: values.flag('force-ssl-redirect') || (isHttpsOff ? false : undefined),
+    keepsTrailingSlash: values.flag('preserve-trailing-slash') ?? !isNginx,
+    redirectsWww: values.flag('from-to-www-redirect') === true,
+    appRoot: values.matching('app-root', /^\/[!-~]*$/, 'a path'),
+    forwardedPrefix: values.matching('x-forwarded-prefix', /^(?:[\w.~/:-]|\$\d)+$/, 'a path'),
+    backend: backendSettings(values, isNginx),
+    openActions: [...sizeLimits(values, isNginx), ...crossOrigin(values), ...redirection(values)],
+    rateLimits: rateLimits(values, `${ingress.metadata.namespace}_${ingress.metadata.name}`),
+    sourceChecks: sourceChecks(values),
+    headerActions: headerActions(values),
+    warnings: [...values.warnings, ...otherControllerWarnings(ingress)],
   };
 }
 
-/** A list with an invalid entry denies all clients. */
-function sourceChecks(values: Values, faults: string[]): readonly Action[] {
-  const allowing = values.has('whitelist-source-range') ? 'whitelist-source-range' : 'allowlist-source-range';
-  return (
-    [
-      ['deny-from', 'denylist-source-range'],
-      ['allow-from', allowing],
-    ] as const
-  ).flatMap(([kind, name]): readonly Action[] => {
-    const ranges = (values.get(name) ?? '')
-      .split(',')
-      .map((text) => text.trim())
-      .filter((text) => text !== '');
-    const wrong = ranges.filter((text) => parseCidr(text) === undefined && parseIp(text) === undefined);
-    for (const text of wrong) faults.push(`annotation ${prefix}${name}: "${text}" is not an address range`);
-    if (wrong.length > 0) return [{ kind: 'deny-from', ranges: ['0.0.0.0/0', '::/0'] }];
-    return ranges.length === 0 ? [] : [{ kind, ranges }];
+function otherControllerWarnings({ metadata: { annotations = {} } }: Ingress): readonly string[] {
+  return Object.keys(annotations)
+    .filter((name) => otherControllers.test(name) && !traefikPorts.test(name))
+    .map((name) => `annotation ${name} is ignored: it is for another controller; use the prefix ${annotationPrefix}`);
+}
+
+function checkRewriteTarget(values: AnnotationValues): void {
+  if (/[^!-~]|\\|\$(?![1-9]|\{[1-9]\})/.test(values.text('rewrite-target') ?? '')) {
+    throw new InvalidAnnotation('rewrite-target', 'it must be a path or URL, with no variables other than $1 to $9');
+  }
+}
+
+function hostAliases(values: AnnotationValues): readonly string[] {
+  return values.list('server-alias').flatMap((alias) => {
+    const hostname = alias.toLowerCase();
+    if (checkDns1123Subdomain(hostname.replace(/^\*\./, '')).length === 0) return [hostname];
+    values.warn('server-alias', `"${alias}" is not a host name`);
+    return [];
   });
 }
 
-function bodyLimit(values: Values, faults: string[]): readonly Action[] {
-  const size = values.get('proxy-body-size');
-  const bytes = size === undefined ? 0 : bytesOf(size);
-  if (bytes === undefined)
-    faults.push(`annotation ${prefix}proxy-body-size is ignored: "${size ?? ''}" is not a size such as 8m`);
-  return bytes === undefined || bytes === 0 ? [] : [{ kind: 'limit-body', bytes }];
+function canaryHeaderValue(values: AnnotationValues): Canary['headerValue'] {
+  const value = values.text('canary-by-header-value');
+  if (value !== undefined) return { kind: 'exact', value };
+  const pattern = values.text('canary-by-header-pattern');
+  if (pattern === undefined) return undefined;
+  if (!isPattern(pattern)) throw new InvalidAnnotation('canary-by-header-pattern', 'it is not a regular expression');
+  return { kind: 'regex', value: toPcre(pattern) };
 }
 
-function redirections(values: Values): readonly Action[] {
-  const [permanent, temporal, root] = [
-    values.get('permanent-redirect'),
-    values.get('temporal-redirect'),
-    values.get('app-root'),
-  ];
-  const code = Number(values.get('permanent-redirect-code') ?? 301);
-  const status = [301, 302, 303, 307, 308].includes(code) ? code : 301;
+function canary(values: AnnotationValues): Canary | undefined {
+  if (values.flag('canary') !== true) return undefined;
+  const totalWeight = Math.max(100, values.number('canary-weight-total') ?? 0);
+  return {
+    weight: Math.min(totalWeight, values.number('canary-weight') ?? 0),
+    totalWeight,
+    header: values.matching('canary-by-header', /^[\w.-]+$/, 'a header name')?.replaceAll('_', '-'),
+    headerValue: canaryHeaderValue(values),
+    cookie: values.matching('canary-by-cookie', /^[\w.-]+$/, 'a cookie name'),
+    isSticky: values.text('affinity-canary-behavior') !== 'legacy',
+  };
+}
+
+function sourceChecks(values: AnnotationValues): readonly Action[] {
+  const checks = [
+    { kind: 'deny-from', ranges: values.ranges('denylist-source-range') },
+    { kind: 'allow-from', ranges: values.ranges('allowlist-source-range', 'whitelist-source-range') },
+  ] as const;
+  return checks.filter(({ ranges }) => ranges.length > 0);
+}
+
+/** A size of zero means no limit. */
+function sizeLimits(values: AnnotationValues, isNginx: boolean): readonly Action[] {
+  const limits = [
+    { kind: 'limit-body', bytes: values.bytes('proxy-body-size') ?? (isNginx ? nginxBodyBytes : 0) },
+    {
+      kind: 'limit-response-headers',
+      bytes: values.bytes('proxy-buffer-size') ?? (isNginx ? nginxResponseHeaderBytes : 0),
+    },
+  ] as const;
+  return limits.filter(({ bytes }) => bytes > 0);
+}
+
+/** All paths of an Ingress share the limits. */
+function rateLimits(values: AnnotationValues, zone: string): readonly Action[] {
+  const exempt = values.ranges('limit-allowlist', 'limit-whitelist');
+  const multiplier = values.number('limit-burst-multiplier') ?? 5;
+  const limitRequests = (name: string, periodSeconds: number): readonly Action[] => {
+    const count = values.number(name);
+    if (!count) return [];
+    return [{ kind: 'limit-requests', zone, exempt, count, periodSeconds, burst: count * multiplier }];
+  };
+  const count = values.number('limit-connections');
   return [
-    ...(root === undefined ? [] : [{ kind: 'redirect', status: 302, location: root, onlyPath: '/' } as const]),
-    ...(permanent === undefined ? [] : [{ kind: 'redirect', status, location: permanent } as const]),
-    ...(temporal === undefined ? [] : [{ kind: 'redirect', status: 302, location: temporal } as const]),
+    ...(count ? [{ kind: 'limit-connections', zone, exempt, count } as const] : []),
+    ...limitRequests('limit-rps', 1),
+    ...limitRequests('limit-rpm', 60),
   ];
 }
 
-function headers(values: Values): readonly Action[] {
-  const [host, forwarded] = [values.get('upstream-vhost'), values.get('x-forwarded-prefix')];
-  const set = (name: string, value: string | undefined): readonly Action[] =>
-    value === undefined ? [] : [{ kind: 'set-header', on: 'request', name, value }];
-  return [...set('Host', host), ...set('X-Forwarded-Prefix', forwarded)];
-}
-
-function crossOrigin(values: Values): readonly Action[] {
-  if (!isOn(values.get('enable-cors'))) return [];
-  const rows: readonly (readonly [string, string])[] = [
-    ['Access-Control-Allow-Origin', values.get('cors-allow-origin') ?? '*'],
-    ['Access-Control-Allow-Methods', values.get('cors-allow-methods') ?? 'GET, PUT, POST, DELETE, PATCH, OPTIONS'],
-    [
-      'Access-Control-Allow-Headers',
-      values.get('cors-allow-headers') ??
-        'DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization',
-    ],
-    ['Access-Control-Allow-Credentials', values.get('cors-allow-credentials') ?? 'true'],
-    ['Access-Control-Max-Age', values.get('cors-max-age') ?? '1728000'],
-  ];
-  return [{ kind: 'allow-origins', headers: rows }];
+function redirection(values: AnnotationValues): readonly Action[] {
+  const isTemporal = values.text('temporal-redirect') !== undefined;
+  const name = isTemporal ? 'temporal-redirect' : 'permanent-redirect';
+  const url = values.text(name);
+  if (url === undefined) return [];
+  const code = values.matching(`${name}-code`, isTemporal ? /^30[1237]$/ : /^30[12378]$/, 'a redirect status');
+  const status = Number(code ?? (isTemporal ? 302 : 301));
+  return [{ kind: 'redirect-to', status, location: validTemplate(name, parseUrlTemplate(url)) }];
 }

@@ -1,15 +1,16 @@
 /** The `auth-*` annotations of ingress-nginx. Whatever is wrong with one of them closes the Ingress. */
 import { annotationPrefix, authAnnotationsOf, rejectedAuthAnnotation } from '../../../api/ingress-auth.ts';
 import { checkDns1123Subdomain } from '../../../api/names.ts';
-import { parseIp } from '../../../base/ip-address.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import { clientCaOf, type Resolved } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { isPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Backend, BasicAuth, ClientCertificateAuth, ExternalAuth, Template } from '../model.ts';
+import { InvalidAnnotation, validTemplate } from './annotation-values.ts';
 import { usersOf } from './password-file.ts';
-import { parseUrlTemplate } from './url-template.ts';
+import { isServerAddress } from './service-backend.ts';
+import { parseUrlTemplate } from './templates.ts';
 
 export interface IngressPorts {
   readonly http: number;
@@ -23,12 +24,6 @@ export interface Authentication {
 
 const framingHeaders = ['host', 'connection', 'content-length', 'transfer-encoding', 'upgrade'];
 const serviceHost = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local\.?)?$/;
-
-class InvalidAnnotation extends Error {
-  constructor(name: string, problem: string) {
-    super(`annotation ${annotationPrefix}${name}: ${problem}`);
-  }
-}
 
 /** As in ingress-nginx by default, a Secret of another namespace cannot be used. */
 function secretName(reference: string, namespace: string): string | undefined {
@@ -97,9 +92,7 @@ class AuthReader {
   }
 
   #template(name: string, text: string): Template {
-    const template = parseUrlTemplate(text);
-    if (typeof template === 'string') throw new InvalidAnnotation(name, template);
-    return template;
+    return validTemplate(name, parseUrlTemplate(text));
   }
 
   #fromSecret<T>(annotation: string, read: (secret: Secret) => Resolved<T>): T {
@@ -161,8 +154,7 @@ class AuthReader {
       return { protocol, service: { namespace, name, port } };
     }
     const address = (service?.spec.externalName ?? host).replace(/^\[(.*)\]$/, '$1').replace(/\.$/, '');
-    const isName = checkDns1123Subdomain(address).length === 0 && /^(?:[^.]{1,63}\.)+[a-z][^.]{0,62}$/.test(address);
-    if (!isName && parseIp(address) === undefined)
+    if (!isServerAddress(address))
       throw new InvalidAnnotation(
         'auth-url',
         'its host must be $host, SERVICE.NAMESPACE.svc, a full DNS name or an IP',

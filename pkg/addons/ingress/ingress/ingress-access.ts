@@ -9,10 +9,14 @@ import { readAnnotations } from './annotations.ts';
 import { readAuthentication, type Authentication, type IngressPorts } from './auth-annotations.ts';
 
 /** A CA fetches these over plain HTTP, from an Ingress that cert-manager creates for the same host. */
-export const isAcmeChallenge = (path: string): boolean => path.startsWith('/.well-known/acme-challenge/');
+export const isAcmeChallenge = (path: string): boolean => path.startsWith('/.well-known/acme-challenge');
 
 const nameOf = ({ metadata }: Ingress): string => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`;
 const ageOf = (ingress: Ingress): string => `${String(ingress.metadata.creationTimestamp)} ${nameOf(ingress)}`;
+
+export function oldestFirst(ingresses: readonly Ingress[]): readonly Ingress[] {
+  return ingresses.toSorted((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
+}
 
 /**
  * The authentication of all Ingresses. Client certificates are requested during the TLS handshake, so they apply to a
@@ -28,9 +32,9 @@ export class IngressAccess {
         ? metadata.annotations?.[`${annotationPrefix}auth-tls-secret`] !== undefined
         : own.value.clientCertificate !== undefined,
     );
-    for (const ingress of verifying.map(([row]) => row).sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))) {
+    for (const ingress of oldestFirst(verifying.map(([row]) => row))) {
       const hosts = (ingress.spec.rules ?? []).map(({ host = '' }) => host);
-      for (const host of [...hosts, ...readAnnotations(ingress.metadata.annotations).hostAliases])
+      for (const host of [...hosts, ...readAnnotations(ingress).hostAliases])
         if (!this.#owners.has(host) && checkDns1123Subdomain(host.replace(/^\*\./, '')).length === 0)
           this.#owners.set(host, ingress);
     }

@@ -64,6 +64,7 @@ export interface EdgeResponse {
 /** A proxy starts slowly on a busy host. */
 const timeoutMs = 45_000;
 const startScript = path.resolve(__dirname, '../../../../deploy/images/haproxy.sh');
+const maxHeaderSize = 100_000;
 const selector = { 'k8s-app': 'ingress' };
 
 /** The controller with a real HAProxy on loopback, an in-memory API server, and backends that identify themselves. */
@@ -168,11 +169,19 @@ export class EdgeRig {
     return port;
   }
 
-  /** Starts another server for a backend and returns its port. */
+  /**
+   * Starts another server for a backend and returns its port. The request headers `x-respond-status` and
+   * `x-respond-with-NAME` set the status and the headers of its response.
+   */
   async listen(name: string): Promise<number> {
-    const server = createServer((requested, response) => {
+    const server = createServer({ maxHeaderSize }, (requested, response) => {
       requested.resume().on('end', () => {
         const { url: path, method, headers } = requested;
+        response.statusCode = Number(headers['x-respond-status'] ?? 200);
+        for (const [field, value] of Object.entries(headers)) {
+          if (field.startsWith('x-respond-with-'))
+            response.setHeader(field.replace('x-respond-with-', ''), value ?? '');
+        }
         response.setHeader('content-type', 'application/json');
         response.end(JSON.stringify({ backend: name, seen: { path, method, headers } }));
       });
@@ -181,7 +190,8 @@ export class EdgeRig {
     // An echo protocol.
     server.on('upgrade', (_, socket) => {
       socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n');
-      socket.pipe(socket);
+      // The proxy resets a connection that has timed out.
+      socket.on('error', () => socket.destroy()).pipe(socket);
     });
     this.#backends.push(server);
     return listen(server, { host: '127.0.0.1', port: 0 });
@@ -311,6 +321,7 @@ export class EdgeRig {
       method,
       headers: { host, ...headers },
       agent: false,
+      maxHeaderSize,
       ...(tls && { servername: host.replace(/:.*/, ''), rejectUnauthorized: false }),
       ...(typeof tls === 'object' && tls),
     });

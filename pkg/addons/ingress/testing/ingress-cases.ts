@@ -1,6 +1,6 @@
 import { ingressClasses, ingresses, secrets } from '../../../client/resources.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { ingressControllerName } from '../ingress/ingress-classes.ts';
+import { ingressControllerName } from '../../../api/ingress-classes.ts';
 import type { EdgeRequest, EdgeResponse, EdgeRig } from './edge-rig.ts';
 
 export const shop = 'shop';

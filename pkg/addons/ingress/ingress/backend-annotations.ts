@@ -1,0 +1,50 @@
+/** The annotations about the connection to a backend, and the choice of its endpoint. */
+import type { Backend, BackendProtocol, Retries, StickyCookie } from '../model.ts';
+import { InvalidAnnotation, validTemplate, type AnnotationValues } from './annotation-values.ts';
+import { parseTemplate } from './templates.ts';
+
+const protocols: Readonly<Record<string, BackendProtocol>> = { HTTP: 'http', HTTPS: 'https', GRPC: 'h2c', GRPCS: 'h2' };
+const nginxReadTimeoutMs = 60_000;
+
+function stickyCookie(values: AnnotationValues): StickyCookie | undefined {
+  if (values.matching('affinity', /^cookie$/, '"cookie"') === undefined) return undefined;
+  return {
+    name: values.matching('session-cookie-name', /^[\w.~-]+$/, 'a cookie name') ?? 'INGRESSCOOKIE',
+    path: values.matching('session-cookie-path', /^[\w.~/:-]+$/, 'a path'),
+    domain: values.matching('session-cookie-domain', /^[\w.-]+$/, 'a domain'),
+    sameSite: values.matching('session-cookie-samesite', /^(?:none|lax|strict)$/i, 'None, Lax or Strict'),
+    maxAgeSeconds: values.number('session-cookie-max-age'),
+    expiresSeconds: values.number('session-cookie-expires'),
+    isSecure: values.flag('session-cookie-secure') === true,
+  };
+}
+
+function retries(values: AnnotationValues): Retries | undefined {
+  const conditions = values.list('proxy-next-upstream');
+  const tries = values.number('proxy-next-upstream-tries');
+  if (conditions.length === 0 && tries === undefined) return undefined;
+  const other = conditions.find(
+    (text) => !/^(?:off|error|timeout|invalid_header|http_(?:40[34]|50[0234]))$/.test(text),
+  );
+  if (other !== undefined) throw new InvalidAnnotation('proxy-next-upstream', `${other} is not supported`);
+  return {
+    count: conditions.includes('off') ? 0 : (tries || 3) - 1,
+    statuses: conditions.filter((text) => text.startsWith('http_')).map((text) => Number(text.slice(-3))),
+  };
+}
+
+/** Returns the settings of a backend, without its servers and actions. */
+export function backendSettings(values: AnnotationValues, isNginx: boolean): Backend {
+  const protocol = values.matching('backend-protocol', /^(?:HTTP|GRPC)S?$/i, 'HTTP, HTTPS, GRPC or GRPCS');
+  const serverTimeoutMs = values.durationMs('proxy-read-timeout');
+  const hashKey = values.text('upstream-hash-by');
+  return {
+    protocol: protocols[protocol?.toUpperCase() ?? ''],
+    serverTimeoutMs,
+    tunnelTimeoutMs: serverTimeoutMs ?? (isNginx ? nginxReadTimeoutMs : undefined),
+    connectTimeoutMs: values.durationMs('proxy-connect-timeout') || undefined,
+    stickyCookie: stickyCookie(values),
+    hashKey: hashKey === undefined ? undefined : validTemplate('upstream-hash-by', parseTemplate(hashKey)),
+    retries: retries(values),
+  };
+}

@@ -1,0 +1,89 @@
+/** The routes of one host, from the rules of all Ingresses that name it. */
+import type { Action, Match, Route, Template } from '../model.ts';
+import { readAnnotations } from './annotations.ts';
+import { canarySplits, type Split } from './canaries.ts';
+import { isRegexRule, pathMatch, patternRanking, type Rule } from './locations.ts';
+import { ruleBackend, type RuleContext } from './rule-backend.ts';
+
+/** A route whose place among equal matches is still open. */
+export type UnorderedRoute = Omit<Route, 'order'>;
+
+const origin: Template = [{ variable: 'scheme' }, '://', { variable: 'authority' }];
+
+export function respondingRoute(hostname: string, path: Match['path'], action: Action): UnorderedRoute {
+  return { hostname, match: { path }, targets: [{ weight: 1, backend: { actions: [action] } }] };
+}
+
+function splitsOf(rule: Rule, canaryRule: Rule | undefined, context: RuleContext): readonly Split[] {
+  const backend = ruleBackend(rule, rule, context);
+  const canary = canaryRule && readAnnotations(canaryRule.ingress).canary;
+  if (canaryRule === undefined || canary === undefined) return [{ conditions: {}, targets: [{ weight: 1, backend }] }];
+  return canarySplits(canary, backend, ruleBackend(rule, canaryRule, context));
+}
+
+/** `app-root` applies to the host, whatever the paths of its Ingress. */
+function appRootRoutes(hostname: string, rules: readonly Rule[]): readonly UnorderedRoute[] {
+  const appRoot = rules.map(({ ingress }) => readAnnotations(ingress).appRoot).find((path) => path !== undefined);
+  if (appRoot === undefined || appRoot === '/') return [];
+  const action: Action = { kind: 'redirect-to', status: 302, location: [...origin, appRoot] };
+  return [{ ...respondingRoute(hostname, { kind: 'exact', value: '/' }, action), precedence: Number.MAX_SAFE_INTEGER }];
+}
+
+/** nginx redirects `/docs` to `/docs/` if only the latter has a rule. */
+function slashRoutes(hostname: string, rules: readonly Rule[]): readonly UnorderedRoute[] {
+  const paths = new Set(rules.map(({ path }) => path));
+  return rules.flatMap(({ ingress, path }) => {
+    const value = path.slice(0, -1);
+    if (!readAnnotations(ingress).isNginx || !/^[!-~]+\/$/.test(path) || paths.has(value)) return [];
+    const location: Template = [...origin, path, { variable: 'search' }];
+    return [respondingRoute(hostname, { kind: 'exact', value }, { kind: 'redirect-to', status: 301, location })];
+  });
+}
+
+/** In ingress-nginx, a request that matches no path of its host does not go on to the rules of less specific hosts. */
+function notFoundRoutes(hostname: string, rules: readonly Rule[]): readonly UnorderedRoute[] {
+  if (hostname === '' || !rules.every(({ ingress }) => readAnnotations(ingress).isNginx)) return [];
+  const action: Action = { kind: 'answer', status: 404, text: '404 page not found' };
+  return [respondingRoute(hostname, { kind: 'prefix', value: '/' }, action)];
+}
+
+const isCanary = ({ ingress }: Rule): boolean => readAnnotations(ingress).canary !== undefined;
+const isSamePath = (a: Rule, b: Rule): boolean => a.path === b.path && a.isDefault === b.isDefault;
+
+/** `allRules` are those of the oldest Ingress first. Among equal matches, an earlier route wins. */
+export function hostRoutes(
+  hostname: string,
+  allRules: readonly Rule[],
+  context: RuleContext,
+): readonly UnorderedRoute[] {
+  const rules = allRules.filter((rule) => !isCanary(rule)).sort((a, b) => Number(a.isDefault) - Number(b.isDefault));
+  const canaries = allRules.filter((rule) => isCanary(rule) && readAnnotations(rule.ingress).rejection === undefined);
+  for (const canary of canaries.filter((row) => !row.isDefault && !rules.some((rule) => isSamePath(rule, row)))) {
+    const message = `the canary for ${hostname}${canary.path} needs another Ingress with the same host and path`;
+    context.report(canary, { reason: 'InvalidCanary', message });
+  }
+  if (rules.length === 0) return [];
+  const isRegexHost = rules.some(isRegexRule);
+  const rank = patternRanking(rules);
+  const routes = rules.flatMap((rule) => {
+    const path = pathMatch(rule, isRegexHost);
+    if (path === undefined) {
+      const message = `path "${rule.path}" is not a regular expression; it is left out`;
+      context.report(rule, { reason: 'InvalidPath', message });
+      return [];
+    }
+    const canary = canaries.find((row) => isSamePath(row, rule));
+    return splitsOf(rule, canary, context).map(({ conditions, targets }) => ({
+      hostname,
+      match: { path, ...conditions },
+      targets,
+      ...(isRegexHost && { precedence: rank(rule) }),
+    }));
+  });
+  return [
+    ...appRootRoutes(hostname, rules),
+    ...routes,
+    ...(isRegexHost ? [] : slashRoutes(hostname, rules)),
+    ...notFoundRoutes(hostname, rules),
+  ];
+}

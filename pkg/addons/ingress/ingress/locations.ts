@@ -1,0 +1,72 @@
+/** Turns the rules of Ingresses into matches. As in ingress-nginx, one rule can change how its whole host matches. */
+import { needsRegex } from '../../../api/ingress-annotations.ts';
+import type { Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
+import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
+import type { Match } from '../model.ts';
+import { readAnnotations } from './annotations.ts';
+
+export interface Rule {
+  readonly ingress: Ingress;
+  readonly hostname: string;
+  readonly path: string;
+  readonly pathType: string;
+  readonly backend: IngressBackend;
+  readonly isDefault: boolean;
+}
+
+export function ruleHosts({ spec }: Ingress): readonly string[] {
+  return [...new Set((spec.rules ?? []).map(({ host = '' }) => host))];
+}
+
+/** Returns the rules of an Ingress, and its default backend. `takenHosts` have rules, and so cannot be aliases. */
+export function rulesOf(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly Rule[] {
+  const { hostAliases, isNginx } = readAnnotations(ingress);
+  const { rules = [], defaultBackend } = ingress.spec;
+  const aliases = hostAliases.filter((alias) => !takenHosts.has(alias));
+  const pathRules = rules.flatMap(({ host = '', http }) =>
+    (http?.paths ?? []).flatMap(({ path, pathType, backend }) =>
+      [host, ...aliases].map((hostname) => ({ ingress, hostname, path: path || '/', pathType, backend })),
+    ),
+  );
+  const servesOtherHosts = !isNginx || rules.length === 0;
+  const defaultHosts = new Set([...ruleHosts(ingress), ...aliases, ...(servesOtherHosts ? [''] : [])]);
+  const defaultRules = [...defaultHosts].flatMap((hostname) =>
+    defaultBackend === undefined ? [] : [{ ingress, hostname, path: '/', pathType: 'Prefix', backend: defaultBackend }],
+  );
+  return [
+    ...pathRules.map((rule) => ({ ...rule, isDefault: false })),
+    ...defaultRules.map((rule) => ({ ...rule, isDefault: true })),
+  ];
+}
+
+export function isRegexRule({ ingress, path, isDefault }: Rule): boolean {
+  return !isDefault && needsRegex(readAnnotations(ingress).values, path);
+}
+
+/** The proxy decodes only printable ASCII characters before it matches a path. */
+const encoded = (path: string): string =>
+  path.replace(/[^!-~]+/g, (text) => encodeURIComponent(Buffer.from(text).toString()));
+
+/** Returns the path as a case-insensitive PCRE pattern for the start of a path, unless it is invalid. */
+export function pathPattern({ path }: Rule): string | undefined {
+  return isPathPattern(encoded(path)) ? `^(?:${toPcre(encoded(path))})` : undefined;
+}
+
+/** Returns undefined if the path should be a regular expression, but is invalid. */
+export function pathMatch(rule: Rule, isRegexHost: boolean): Match['path'] | undefined {
+  if (isRegexHost && !rule.isDefault) {
+    const value = pathPattern(rule);
+    return value === undefined ? undefined : { kind: 'regex', value, ignoreCase: true };
+  }
+  const value = encoded(rule.path);
+  if (rule.pathType === 'Exact') return { kind: 'exact', value };
+  const isText = rule.pathType === 'ImplementationSpecific' && readAnnotations(rule.ingress).isNginx;
+  return { kind: isText ? 'start' : 'prefix', value };
+}
+
+/** Returns a function that ranks the patterns of a host: the longest first, and then in reverse alphabetical order. */
+export function patternRanking(rules: readonly Rule[]): (rule: Rule) => number {
+  const paths = [...new Set(rules.map(({ path }) => path))].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+  const ranks = new Map(paths.map((path, index) => [path, index + 1]));
+  return ({ path, isDefault }) => (isDefault ? 0 : (ranks.get(path) ?? 0));
+}

@@ -1,0 +1,44 @@
+/** Which Ingresses Coxswain's ingress controller serves. */
+import type { Ingress, IngressClass } from '../generated/types/networking-v1.ts';
+
+/** The `spec.controller` of the IngressClasses that the controller serves. */
+export const ingressControllerName = 'coxswain.io/ingress-controller';
+export const nginxControllerName = 'k8s.io/ingress-nginx';
+export const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
+/** The legacy annotation that predates IngressClass. Many charts still use it. */
+export const classAnnotation = 'kubernetes.io/ingress.class';
+
+export function requestedClass({ metadata, spec }: Ingress): string | undefined {
+  return spec?.ingressClassName ?? (metadata.annotations?.[classAnnotation] || undefined);
+}
+
+/** Whether the Ingress asks for the class `nginx`, and so for the defaults of ingress-nginx. */
+export function asksForNginx(ingress: Ingress): boolean {
+  return requestedClass(ingress) === 'nginx';
+}
+
+export function isOtherClass({ spec }: IngressClass): boolean {
+  return spec?.controller !== ingressControllerName;
+}
+
+/**
+ * Returns the IngressClass whose controller serves an Ingress. The class `nginx` needs no object, because the
+ * installer of ingress-nginx would fail if one existed.
+ */
+export function servingClass(ingress: Ingress, classes: readonly IngressClass[]): IngressClass | undefined {
+  const wanted = requestedClass(ingress);
+  if (wanted === undefined) {
+    const defaults = classes.filter(({ metadata }) => metadata.annotations?.[defaultAnnotation] === 'true');
+    return defaults.find((row) => !isOtherClass(row)) ?? defaults[0];
+  }
+  const named = classes.find(({ metadata }) => metadata.name === wanted);
+  if (named !== undefined || wanted !== 'nginx') return named;
+  // ingress-nginx serves the legacy annotation whatever the name of its IngressClass.
+  const isLegacy = ingress.spec?.ingressClassName === undefined;
+  const upstream = isLegacy ? classes.find(({ spec }) => spec?.controller === nginxControllerName) : undefined;
+  return upstream ?? classes.find((row) => !isOtherClass(row));
+}
+
+export function isServed(ingress: Ingress, classes: readonly IngressClass[]): boolean {
+  return servingClass(ingress, classes)?.spec?.controller === ingressControllerName;
+}
