@@ -21,7 +21,7 @@ IFS=v. read -r _ major minor _ <<< "$(node --version)"
 libraries=/usr/lib/$(uname -m)-linux-gnu
 needed=(
   containerd=containerd runc=runc iptables=/usr/sbin/xtables-nft-multi nftables=/usr/sbin/nft iproute2=ip
-  conntrack=/usr/sbin/conntrack containernetworking-plugins=/usr/lib/cni/bridge 'tini-static|tini=/usr/bin/tini-static'
+  conntrack=/usr/sbin/conntrack containernetworking-plugins=/usr/lib/cni/ptp 'tini-static|tini=/usr/bin/tini-static'
   jq=jq curl=curl openssl=openssl haproxy=/usr/sbin/haproxy libjemalloc2="$libraries/libjemalloc.so.2"
   debian-archive-keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 )

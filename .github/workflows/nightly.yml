@@ -46,8 +46,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: git config --system --add safe.directory '*'
-      # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
-      - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
       # Ubuntu's kernel restricts the user namespaces of ordinary users, also in a container.
       - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - if: matrix.history

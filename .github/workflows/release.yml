@@ -70,7 +70,6 @@ jobs:
           merge-multiple: true
           path: packages
       - run: npm install --global "./packages/coxswain-${GITHUB_REF_NAME#v}.tgz"
-      - run: sudo modprobe br_netfilter
       - if: matrix.source == 'archive'
         run: |
           npm install --global ./packages/coxswain-node-linux-"$ARCH"-*.tgz

@@ -72,7 +72,6 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm install --global --ignore-scripts .
-      - run: sudo modprobe br_netfilter
       - if: matrix.driver == 'namespaces'
         run: |
           sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
@@ -81,7 +80,7 @@ jobs:
       - run: coxswain doctor --driver=${{ matrix.driver }}
       - run: test/platforms/hosts/lifecycle.sh --driver=${{ matrix.driver }}
 
-  # Pulls from public registries. It leaves br_netfilter unloaded, as it is on a new runner.
+  # Pulls from public registries.
   pulls:
     name: pull from real registries, ${{ matrix.driver }}
     runs-on: ubuntu-24.04
@@ -141,8 +140,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: git config --system --add safe.directory '*'
-      # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
-      - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
       # Ubuntu's kernel restricts the user namespaces of ordinary users, also in a container.
       - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - run: .ci/run

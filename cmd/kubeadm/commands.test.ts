@@ -123,7 +123,7 @@ async function setUp(): Promise<TranscriptCommands> {
   nowMs = Date.UTC(2026, 5, 1);
   for (const name of ['systemctl', 'kubelet', 'mount', 'ip', 'iptables', 'nsenter'])
     files.write(`/usr/bin/${name}`, '', 0o755);
-  for (const name of ['ipv4/ip_forward', 'bridge/bridge-nf-call-iptables']) files.write(`/proc/sys/net/${name}`, '1');
+  files.write('/proc/sys/net/ipv4/ip_forward', '1');
   files.write('/sys/fs/cgroup/cgroup.controllers', 'cpu memory pids');
   files.makeDirectory('/run/systemd/system');
   files.symlink('pid:[1]', '/proc/self/ns/pid');

@@ -63,8 +63,6 @@ export async function prepareHost(deployDirectory) {
     addSubordinateIds('subuid', user);
     addSubordinateIds('subgid', user);
   });
-  if (!existsSync('/proc/sys/net/bridge'))
-    await optionally('load br_netfilter', () => runAsRoot(['modprobe', 'br_netfilter']));
   if (textOf('/proc/sys/net/ipv4/ip_unprivileged_port_start') !== '0')
     await optionally('allow ports below 1024', () =>
       runAsRoot(['sysctl', '-q', 'net.ipv4.ip_unprivileged_port_start=0']),

@@ -153,7 +153,6 @@ configure_ipv6() {
 addr add ${addresses[1]} dev eth0
 route add ::/0 via ${gateways[1]}
 END
-  filter_bridge ip6tables
 }
 
 mount_disk

@@ -1,17 +1,19 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
-const read = (name: string): string => readFileSync(path.join(__dirname, name), 'utf8');
+const config = (type: string, dataDir: string): object => ({ plugins: [{ type, bridge: 'cni0', ipam: { dataDir } }] });
 
-test('without br_netfilter, Service connections between the pods of a node are masqueraded', () => {
-  const functions = read('network.sh').replaceAll('/proc/sys/net/bridge', '/nonexistent');
-  const rules = execFileSync('bash', ['-ec', `${functions}\nfilter_bridge echo`], { encoding: 'utf8' });
-  expect(rules).toMatch(/--ctstate DNAT -j MARK[^]+-j MASQUERADE/);
-});
-
-const callers = ['init-node.sh', '../../pkg/cluster/quick/container/container-network.ts'];
-
-test.each(callers)('%s filters the bridge for both IP families', (name) => {
-  expect(read(name).match(/route_pods|filter_bridge \w+/g)).toEqual(['route_pods', 'filter_bridge ip6tables']);
+test.each([
+  ['10-coxswain.conflist', '/run/cni-ipam', 'ptp'],
+  ['10-kindnet.conflist', '/proc/1/root/run/cni-ipam', 'ptp'],
+  ['00-multus.conf', '/proc/1/root/run/cni-ipam', 'ptp'],
+  ['10-own.conflist', '/run/cni-ipam-state', 'bridge'],
+])('after a boot, a node that has %s with addresses in %s uses %s', (name, dataDir, type) => {
+  const directory = temporaryDirectory('cni-');
+  writeFileSync(path.join(directory, name), JSON.stringify(config('bridge', dataDir), null, 2));
+  execFileSync('bash', ['-ec', '. "$0"; convert_bridge_config "$1"', path.join(__dirname, 'network.sh'), directory]);
+  const [first = ''] = readdirSync(directory).sort();
+  expect(JSON.parse(readFileSync(path.join(directory, first), 'utf8'))).toEqual(config(type, dataDir));
 });

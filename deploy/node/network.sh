@@ -1,15 +1,18 @@
 # shellcheck shell=bash
 # The network settings of a node, whether it is a set of namespaces or a container.
 
-# filter_bridge iptables|ip6tables: makes Services work between the pods of one node. Without br_netfilter, a reply
-# would bypass the Service's address translation, so those connections are masqueraded.
-filter_bridge() {
-  if [ -e /proc/sys/net/bridge ]; then
-    echo 1 > "/proc/sys/net/bridge/bridge-nf-call-$1"
-  else
-    "$1" -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000 &&
-      "$1" -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
-  fi
+# Release 2.5.0 and earlier ones connected pods to a bridge. This converts their CNI configuration, and the copies that
+# plugins such as Multus have made of it, before the first pod starts. Their node-network would restore its own file
+# until the cluster is upgraded, so that file gets a copy that takes precedence.
+convert_bridge_config() {
+  local file copy=$1/10-coxswain-routed.conflist edit='s/"type": *"bridge"/"type": "ptp"/'
+  for file in "$1"/*.conf "$1"/*.conflist; do
+    [[ -f $file && $(< "$file") == *'"cni0"'*'/run/cni-ipam"'* ]] || continue
+    case $file in
+      */10-coxswain.conflist | */10-kindnet.conflist) [ "$copy" -nt "$file" ] || sed "$edit" "$file" > "$copy" ;;
+      *) sed -i "$edit" "$file" ;;
+    esac
+  done
 }
 
 # Packets for Service addresses that kube-proxy has no rule for must not leave the node. They are dropped and not
@@ -41,7 +44,7 @@ route_pods() {
       return 1
     }
   fi
-  filter_bridge iptables
+  convert_bridge_config /etc/cni/net.d
 }
 
 # Enables IPv6 and its forwarding in this network namespace, whatever the host's defaults are. Addresses are unique by

@@ -27,7 +27,6 @@ export class SimulatedKernel {
     for (const kind of ['user', 'pid', 'net']) this.#linkNamespace('self', kind, 'host');
     files.write('/proc/self/mounts');
     files.write('/proc/self/status', 'CapEff: 1ffffffffff\n');
-    files.write('/proc/sys/net/bridge/bridge-nf-call-iptables', '1');
     files.write('/sys/fs/cgroup/cgroup.controllers', 'cpu memory pids');
     files.write('/sys/fs/cgroup/cgroup.procs');
     files.write('/dev/net/tun');

@@ -1,8 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { cidrContains, parseCidr } from '../../api/addresses.ts';
 import { isJsonObject, jsonObjects, type JsonObject, parseJsonObject, textOrEmpty } from '../../base/json.ts';
 
-export const bridgeName = 'cni0';
 export const cniNetworkName = 'coxswain';
 export const cniConfigName = (networkName: string): string => `10-${networkName}.conflist`;
 
@@ -14,10 +12,21 @@ export const gateDevice = 'policies-ready';
  */
 const gateFile = `/proc/sys/net/ipv4/conf/${gateDevice}/forwarding`;
 const ipamDirectory = '/run/cni-ipam';
+const formerBridge = 'cni0';
 
 /**
- * Returns the CNI configuration of one node: the bridge plugin with addresses from the node's pod range, host ports, and
- * limits of bandwidth.
+ * Without this, `ptp` waits one to two seconds for the duplicate address detection of each pod. The plugin insists on
+ * the result of an earlier one, but must run before the pod's interface exists.
+ */
+const skipAddressDetection = {
+  type: 'tuning',
+  sysctl: { 'net.ipv6.conf.all.accept_dad': '0', 'net.ipv6.conf.default.accept_dad': '0' },
+  prevResult: {},
+};
+
+/**
+ * Returns the CNI configuration of one node: addresses from the node's pod range, host ports, and limits of bandwidth.
+ * Each pod has a link of its own to the node, so all its packets are routed, and pass the rules of Services and policies.
  */
 export function cniConfig(name: string, podRanges: readonly string[], mtu: number, isGated: boolean): JsonObject {
   return {
@@ -25,12 +34,10 @@ export function cniConfig(name: string, podRanges: readonly string[], mtu: numbe
     cniVersion: '0.4.0',
     name,
     plugins: [
+      ...(podRanges.some(isSix) ? [skipAddressDetection] : []),
       {
-        type: 'bridge',
-        bridge: bridgeName,
-        isGateway: true,
+        type: 'ptp',
         ipMasq: false,
-        hairpinMode: true,
         mtu,
         ipam: {
           type: 'host-local',
@@ -48,13 +55,27 @@ export function cniConfig(name: string, podRanges: readonly string[], mtu: numbe
   };
 }
 
+/** Converts the plugin that release 2.5.0 and earlier ones configured. */
+function routed(plugin: JsonObject): JsonObject {
+  const { bridge, isGateway: _isGateway, hairpinMode: _hairpinMode, ...rest } = plugin;
+  return bridge === formerBridge ? { ...rest, type: 'ptp' } : plugin;
+}
+
+/** Whether this configuration still connects pods to the bridge. */
+export function usesBridge(text: string): boolean {
+  const plugins = jsonObjects(parseJsonObject(text)?.['plugins']);
+  return plugins.some((plugin) => plugin['type'] === 'bridge' && plugin['bridge'] === formerBridge);
+}
+
+export const hasGate = (text: string): boolean => text.includes(gateFile);
+
 /**
  * Returns the text of a configuration that has our settings, and keeps the plugins and fields that other programs added
  * to `currentText`. Returns `currentText` itself if nothing is missing from it.
  */
 export function mergedCniConfig(own: JsonObject, currentText: string): string {
   const current = parseJsonObject(currentText) ?? {};
-  const plugins = [...jsonObjects(current['plugins'])];
+  const plugins = jsonObjects(current['plugins']).map(routed);
   let index = -1;
   for (const plugin of jsonObjects(own['plugins'])) {
     const found = plugins.findIndex(({ type }) => type === plugin['type']);
@@ -76,18 +97,6 @@ export function withGate(text: string, isGated: boolean): string {
       : value;
   const edited = JSON.stringify(current, edit, 2);
   return isDeepStrictEqual(JSON.parse(edited), current) ? text : `${edited}\n`;
-}
-
-/** Whether the bridge still has an address outside these ranges. `addresses` is the output of `ip -o -4 addr show`. */
-export function bridgeIsStale(addresses: string, podRanges: readonly string[]): boolean {
-  const found = [...addresses.matchAll(/inet (\S+)\/\d+/g)].map((match) => match[1] as string);
-  return found.some(
-    (address) =>
-      !podRanges.some((range) => {
-        const cidr = parseCidr(range);
-        return cidr !== undefined && cidrContains(cidr, address);
-      }),
-  );
 }
 
 const isSix = (range: string): boolean => range.includes(':');

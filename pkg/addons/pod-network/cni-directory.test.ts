@@ -15,7 +15,6 @@ const start = (): CniDirectory => new CniDirectory(path.dirname(file));
 const read = (): Config => JSON.parse(readFileSync(file, 'utf8')) as Config;
 const gate = '/proc/sys/net/ipv4/conf/policies-ready/forwarding';
 const gateOfConfig = (): string | undefined => read().plugins[0]?.ipam?.resolvConf;
-const prepare = (): Promise<void> => Promise.resolve();
 
 /** Like Istio's installer, this sorts the keys and uses its own indentation. */
 function chain(): string {
@@ -39,7 +38,7 @@ test('a chained plugin stays through policies and restarts', async () => {
   expect(readFileSync(file, 'utf8')).toBe(chained);
   for (const isGated of [true, true, false]) {
     const directory = start();
-    await directory.setGate(isGated, prepare);
+    await directory.setGate(isGated);
     expect(await directory.writeConfig(ranges, 1500, isGated)).toBe(false);
     expect(gateOfConfig()).toBe(isGated ? gate : undefined);
   }
@@ -54,9 +53,9 @@ test("Multus's copy follows the policies, and other files stay as they are", asy
   const others = { 'a.conf': '{"ipam": {"type": "host-local", "resolvConf": "/a"}}', 'b.conf': '{"ipam' };
   for (const [name, text] of Object.entries(others)) writeFileSync(path.join(root, 'net.d', name), text);
   mkdirSync(path.join(root, 'net.d/c.json'));
-  await start().setGate(true, prepare);
+  await start().setGate(true);
   expect(readFileSync(copy, 'utf8')).toContain(gate);
-  await start().setGate(false, prepare);
+  await start().setGate(false);
   expect(JSON.parse(readFileSync(copy, 'utf8'))).toEqual(original);
   expect(lstatSync(copy).mode & 0o777).toBe(0o600);
   for (const [name, text] of Object.entries(others))
@@ -73,13 +72,13 @@ test("a new node of a kind cluster has kind's file, and an existing node keeps i
   expect(readdirSync(directory)).toEqual([path.basename(file)]);
 });
 
-test('a new MTU or pod range changes only the bridge plugin', async () => {
+test('a new MTU or pod range changes only the ptp plugin', async () => {
   const directory = start();
   await directory.writeConfig(ranges, 1500, false);
   chain();
   await directory.writeConfig(['172.16.2.0/24'], 1450, false);
   expect(read().plugins).toMatchObject([
-    { type: 'bridge', mtu: 1450, ipam: { ranges: [[{ subnet: '172.16.2.0/24' }]] } },
+    { type: 'ptp', mtu: 1450, ipam: { ranges: [[{ subnet: '172.16.2.0/24' }]] } },
     ...[{ type: 'portmap' }, { type: 'bandwidth' }, { type: 'istio-cni' }],
   ]);
 });
@@ -103,9 +102,27 @@ test.each([
   mkdirSync(path.dirname(file));
   if (text !== undefined) writeFileSync(path.join(root, 'target'), text);
   symlinkSync(path.join(root, 'target'), file);
-  await start().setGate(true, prepare);
+  await start().setGate(true);
   await start().writeConfig(ranges, 1500, true);
   expect(lstatSync(file).isFile()).toBe(true);
-  expect(read().plugins.map(({ type }) => type)).toEqual(['bridge', 'portmap', 'bandwidth']);
+  expect(read().plugins.map(({ type }) => type)).toEqual(['ptp', 'portmap', 'bandwidth']);
   expect(gateOfConfig()).toBe(gate);
+});
+
+test('a dual-stack pod does not wait for duplicate address detection', async () => {
+  await start().writeConfig([...ranges, 'fd00::/64'], 1500, false);
+  expect(read().plugins.slice(0, 2)).toMatchObject([
+    { type: 'tuning', sysctl: { 'net.ipv6.conf.default.accept_dad': '0' } },
+    { type: 'ptp' },
+  ]);
+});
+
+test('the configuration that a boot has converted replaces the original', async () => {
+  mkdirSync(path.dirname(file));
+  writeFileSync(file, '{"plugins": [{"type": "bridge", "bridge": "cni0"}]}');
+  writeFileSync(file.replace('.conflist', '-routed.conflist'), '{"plugins": [{"type": "ptp", "bridge": "cni0"}]}');
+  await start().adoptConvertedConfig();
+  await start().writeConfig(ranges, 1500, false);
+  expect(readdirSync(path.dirname(file))).toEqual([path.basename(file)]);
+  expect(readFileSync(file, 'utf8')).not.toContain('bridge');
 });

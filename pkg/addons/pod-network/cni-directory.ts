@@ -1,4 +1,4 @@
-import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
+import { lstat, mkdir, readdir, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { ifMissing } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
@@ -19,11 +19,25 @@ export class CniDirectory {
     return names.filter((name) => /\.(conf|conflist|json)$/.test(name));
   }
 
-  /**
-   * Adds or removes the gate in our configuration, and in the copies that plugins such as Multus have made of it.
-   * `prepare` runs before a file changes.
-   */
-  async setGate(isGated: boolean, prepare: () => Promise<void>): Promise<void> {
+  async #configFile(): Promise<string> {
+    // A network with another name would assign the addresses of the running pods again.
+    if ((await this.#configNames()).includes(cniConfigName(cniNetworkName))) this.#name = cniNetworkName;
+    return path.join(this.#directory, cniConfigName(this.#name));
+  }
+
+  /** Replaces the configuration of an earlier release with the copy that deploy/node/network.sh has converted. */
+  async adoptConvertedConfig(): Promise<void> {
+    const converted = path.join(this.#directory, '10-coxswain-routed.conflist');
+    await rename(converted, await this.#configFile()).catch(ifMissing(undefined));
+  }
+
+  /** Returns the text of our configuration, which is empty if there is none. */
+  async readConfig(): Promise<string> {
+    return readFile(await this.#configFile(), 'utf8').catch(ifMissing(''));
+  }
+
+  /** Adds or removes the gate in our configuration, and in the copies that plugins such as Multus have made of it. */
+  async setGate(isGated: boolean): Promise<void> {
     for (const name of await this.#configNames()) {
       const file = path.join(this.#directory, name);
       const details = await lstat(file).catch(ifMissing(undefined));
@@ -31,7 +45,6 @@ export class CniDirectory {
       const current = await readFile(file, 'utf8');
       const text = withGate(current, isGated);
       if (text === current) continue;
-      await prepare();
       await replaceFile(file, text, { mode: details.mode & 0o777 });
     }
   }
@@ -42,13 +55,11 @@ export class CniDirectory {
    */
   async writeConfig(podRanges: readonly string[], mtu: number, isGated: boolean): Promise<boolean> {
     const names = await this.#configNames();
-    // A network with another name would assign the addresses of the running pods again.
-    if (names.includes(cniConfigName(cniNetworkName))) this.#name = cniNetworkName;
     const settings = [mtu, ...podRanges].join();
     if (names.length > 0 && this.#written === settings) return false;
     await mkdir(this.#directory, { recursive: true });
-    const file = path.join(this.#directory, cniConfigName(this.#name));
-    const current = await readFile(file, 'utf8').catch(ifMissing(''));
+    const file = await this.#configFile();
+    const current = await this.readConfig();
     const text = mergedCniConfig(cniConfig(this.#name, podRanges, mtu, isGated), current);
     // Release 2.1.0 left a link here while there were policies, which an installer cannot follow.
     const isChanged = text !== current || (await lstat(file)).isSymbolicLink();

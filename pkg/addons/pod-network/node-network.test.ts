@@ -1,4 +1,4 @@
-import { lstat, readFile, stat } from 'node:fs/promises';
+import { lstat, readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
@@ -120,7 +120,6 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   expect(kernel.takeCalls()).toEqual({
     ...written,
     'ip -4 route show': 1,
-    'ip -o -4 addr': 1,
     'ip -o -force -batch': 1,
     'ip -force -batch -': 1,
     'ip -o addr show': 1,
@@ -172,16 +171,59 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
     policies.hasRules = undefined;
     await advanceSeconds(clock, 60);
     expect(await gate()).toEqual([true, false]);
-    kernel.takeCalls();
     policies.hasRules = hasRules;
     notify();
     await advanceSeconds(clock, 1);
     expect(await gate()).toEqual([hasRules, hasRules]);
-    expect(kernel.takeCalls()).toMatchObject({ 'ip link set cni0': 1 });
   }
   stop.abort(new Error('test over'));
   await running;
   expect(clock.pendingTimers).toBe(0);
+});
+
+test('an upgraded node keeps its bridge until it reboots, and then routes between pods', async () => {
+  const kernel = new Kernel();
+  const ipam = { type: 'host-local', dataDir: '/run/cni-ipam' };
+  const plugins = [{ type: 'bridge', bridge: 'cni0', hairpinMode: true, ipam }, { type: 'istio-cni' }];
+  await writeFile(configFile(), JSON.stringify({ name: 'coxswain', plugins }));
+  const runOnce = async (): Promise<string> => {
+    const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
+    const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
+    const server = new FakeApiServer(deps);
+    const client = new MemoryTransport(server).client(deps);
+    const informer = new Informer(client, nodes, {}, deps);
+    const network = new NodeNetwork(
+      { nodeName: 'w1', clusterCidrs: ['172.16.0.0/16'], tunnel: 'never', cniConfDir: directory, mtu: 1500 },
+      {
+        ...deps,
+        policies: { hasRules: false, onChange: () => undefined },
+        client,
+        nodes: informer,
+        iptables: () => new Iptables('nft', kernel.run),
+        run: kernel.run,
+      },
+    );
+    server.seed(nodes, node(1));
+    const stop = new AbortController();
+    const running = runServices([informer, network], stop.signal);
+    await advanceSeconds(clock, 40);
+    stop.abort(new Error('test over'));
+    await running;
+    return readFile(configFile(), 'utf8');
+  };
+
+  const afterUpgrade = await runOnce();
+  expect(afterUpgrade).toContain('cni0');
+  expect(afterUpgrade).toContain(gateDevice);
+  expect(kernel.devices).toContain(gateDevice);
+  expect(await runOnce()).toBe(afterUpgrade);
+
+  kernel.devices.clear();
+  const afterReboot = await runOnce();
+  expect(afterReboot).not.toMatch(/bridge|hairpinMode|policies-ready/);
+  expect(JSON.parse(afterReboot)).toMatchObject({
+    plugins: [{ type: 'ptp' }, { type: 'portmap' }, { type: 'bandwidth' }, { type: 'istio-cni' }],
+  });
 });
 
 function withHeartbeat(node: Node, second: number): Node {

@@ -13,7 +13,7 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { type Iptables, Rounds } from '../../iptables/iptables.ts';
 import type { AnnouncerDependencies } from './announcer.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
-import { bridgeIsStale, bridgeName, gateDevice } from './cni-config.ts';
+import { gateDevice, hasGate, usesBridge } from './cni-config.ts';
 import { CniDirectory } from './cni-directory.ts';
 import { type ClusterRule, jumps, ownRules, restoreText } from './cluster-rules.ts';
 import type { Enforcement } from './policy/policy-enforcer.ts';
@@ -48,8 +48,6 @@ export interface NodeNetworkDependencies extends AnnouncerDependencies {
 
 /** Marks our routes in the kernel (`ip route show proto 158`), so that other routes are never changed. */
 export const routeProtocol = 158;
-/** A locally administered address. Nodes can share it, because each bridge is a network of its own. */
-const bridgeMacAddress = '02:63:6e:69:30:01';
 const resyncMs = 30_000;
 /** Whether the node's pod ranges or addresses changed. Its other status changes all the time. */
 function isRelevant({ object, previous }: InformerEvent<Node>): boolean {
@@ -72,8 +70,6 @@ export class NodeNetwork implements Runnable {
   #checkedIpv6Route = false;
   /** By pod range. */
   readonly #rules = new Map<string, Rounds<ClusterRule>>();
-  /** The pod ranges for which the bridge was checked. */
-  #bridgeRanges = '';
   readonly #balancerAddresses: BalancerAddresses;
   /** The error of the last sync, or undefined if it succeeded. */
   #lastError: string | undefined = 'not yet synced';
@@ -124,12 +120,9 @@ export class NodeNetwork implements Runnable {
 
   async #syncPods(self: Node): Promise<void> {
     for (const range of this.#options.clusterCidrs) await this.#syncRules(range);
-    await this.#removeStaleBridge(podRanges(self));
     const { hasRules } = this.#deps.policies;
     if (hasRules === undefined) return;
-    if (hasRules) await this.#openGate();
-    await this.#cni.setGate(hasRules, () => this.#fixBridgeAddress());
-    await this.#writeCni(podRanges(self), hasRules);
+    await this.#syncCni(podRanges(self), hasRules);
     await tryAll(
       () => this.#reportAvailable(self),
       () => this.#balancerAddresses.sync(self),
@@ -209,37 +202,30 @@ export class NodeNetwork implements Runnable {
     rounds.found();
   }
 
-  /**
-   * Removes the bridge if it has an address from another range, which would make the bridge plugin fail. Pods on such a
-   * bridge are unreachable anyway. One check is enough, because the plugin recreates the bridge with the current range.
-   */
-  async #removeStaleBridge(ranges: readonly string[]): Promise<void> {
-    if (ranges.join() === this.#bridgeRanges) return;
-    const { run, logger } = this.#deps;
-    const { stdout } = await run('ip', ['-o', '-4', 'addr', 'show', 'dev', bridgeName], '');
-    if (bridgeIsStale(stdout, ranges)) {
-      await run('ip', ['link', 'delete', bridgeName], '');
-      logger.warn({ bridge: bridgeName, ranges, had: stdout.trim() }, 'removed a bridge of an earlier pod range');
+  async #syncCni(ranges: readonly string[], hasRules: boolean): Promise<void> {
+    await this.#cni.adoptConvertedConfig();
+    const config = await this.#cni.readConfig();
+    if (usesBridge(config)) {
+      // After an upgrade, pods on the bridge could not reach routed ones. The gate tells when the node has rebooted.
+      const mayHavePods = !hasGate(config) || (await this.#isGateOpen());
+      if (mayHavePods) return this.#setGate(true);
+      await this.#writeCni(ranges, true);
     }
-    this.#bridgeRanges = ranges.join();
+    await this.#setGate(hasRules);
+    await this.#writeCni(ranges, hasRules);
   }
 
-  async #openGate(): Promise<void> {
-    const { run } = this.#deps;
-    if ((await run('ip', ['link', 'show', gateDevice], '')).code === 0) return;
-    await this.#fixBridgeAddress();
-    const { code, stderr } = await run('ip', ['link', 'add', gateDevice, 'type', 'bridge'], '');
-    if (code !== 0) throw new Error(`failed to create ${gateDevice}: ${stderr.trim()}`);
+  async #isGateOpen(): Promise<boolean> {
+    return (await this.#deps.run('ip', ['link', 'show', gateDevice], '')).code === 0;
   }
 
-  /**
-   * A pod that failed at the gate leaves a bridge without a MAC address, for which the bridge plugin then fails to set
-   * one. The kernel would change the address as pods come and go. This does nothing if there is no bridge.
-   */
-  async #fixBridgeAddress(): Promise<void> {
-    const { run } = this.#deps;
-    const { code, stdout } = await run('ip', ['-o', 'addr', 'show', 'dev', bridgeName, 'scope', 'global'], '');
-    if (code === 0 && stdout === '') await run('ip', ['link', 'set', bridgeName, 'address', bridgeMacAddress], '');
+  /** Adds an open gate, which a reboot closes, or removes the gate from the configuration. */
+  async #setGate(isGated: boolean): Promise<void> {
+    if (isGated && !(await this.#isGateOpen())) {
+      const { code, stderr } = await this.#deps.run('ip', ['link', 'add', gateDevice, 'type', 'bridge'], '');
+      if (code !== 0) throw new Error(`failed to create ${gateDevice}: ${stderr.trim()}`);
+    }
+    await this.#cni.setGate(isGated);
   }
 
   /** This is the last step, because the runtime reports the network as ready as soon as the configuration exists. */

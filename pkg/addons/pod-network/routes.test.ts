@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { bridgeIsStale, cniConfig } from './cni-config.ts';
+import { cniConfig } from './cni-config.ts';
 import { ownRules, restoreText } from './cluster-rules.ts';
 import { desiredRoutes, directAddresses, parseRoutes, routeChanges } from './routes.ts';
 
@@ -61,14 +61,6 @@ test("the CNI configuration uses the node's own range", () => {
     readonly plugins: readonly [{ readonly ipam: object }, object];
   };
   expect(config.plugins[0].ipam).toMatchObject({ type: 'host-local', ranges: [[{ subnet: '172.16.1.0/24' }]] });
-});
-
-test('a bridge is stale if it has an address of another range', () => {
-  const shown =
-    '4: cni0    inet 172.16.2.1/24 brd 172.16.2.255 scope global cni0\\       valid_lft forever preferred_lft forever\n';
-  expect(bridgeIsStale(shown, ['172.16.2.0/24'])).toBe(false);
-  expect(bridgeIsStale(shown, ['172.16.3.0/24'])).toBe(true);
-  expect(bridgeIsStale('', ['172.16.3.0/24'])).toBe(false);
 });
 
 test('our chains are written in one transaction', () => {

@@ -64,8 +64,6 @@ export type AgentEngine = Pick<EngineFacts, 'reachesHostLoopback'>;
 
 interface AgentStart extends Pick<StartRequest, 'from' | 'recoversEtcd'>, AgentEngine {
   readonly isReset: boolean;
-  /** Whether the host's checks have covered the engine's kernel. */
-  readonly sharesKernel: boolean;
   /** The settings that a new cluster inherits. */
   readonly spec: ClusterSpec;
   /** The settings that also apply to an existing one. */
@@ -168,7 +166,7 @@ export class DockerBackend implements ClusterBackend {
     if (from !== undefined)
       await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
     if (source instanceof DockerBackend) await source.#saveForFork(transferFile);
-    const { reachesHostLoopback, sharesKernel } = await this.#objects.facts();
+    const { reachesHostLoopback } = await this.#objects.facts();
     const params = {
       ...specsInContainer(spec, request),
       isReset: request.plan === 'reset',
@@ -176,7 +174,6 @@ export class DockerBackend implements ClusterBackend {
       force,
       recoversEtcd: request.recoversEtcd,
       reachesHostLoopback,
-      sharesKernel,
     };
     const state = await this.#call(container, 'start', params).catch(async (err: unknown) => {
       await this.#recordVersions(container).catch(() => undefined);

@@ -1,5 +1,4 @@
 /** The steps of `NamespacesBackend.start` that follow once the nodes are ready. */
-import { existsSync } from 'node:fs';
 import { must } from '../../base/assert.ts';
 import { connectAdmin } from '../bootstrap/admin-client.ts';
 import { untaintControlPlanes } from '../bootstrap/control-planes.ts';
@@ -7,7 +6,6 @@ import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { reopenDockerEndpoint } from '../builder/docker-endpoint.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { unreachableHubWarning } from '../images/outbound/reachability.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
@@ -52,15 +50,11 @@ export async function removeSurplusWorkers(
 
 async function printNotices(start: NamespacesStart, nodes: readonly ClusterNode[]): Promise<void> {
   const { driver, mode } = start.cluster;
-  const { plan, changes } = start.request;
+  const { changes } = start.request;
   const { print } = start.context.host;
   const mayBeOlder = start.wasRunning && changes.kubernetesVersion === undefined;
   if (mayBeOlder && (await mode.needsLiveUpgrade(nodes))) {
     print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
-  }
-  // The host is checked only for a new cluster, but a reboot unloads the module.
-  if (plan === 'start' && !existsSync('/proc/sys/net/bridge')) {
-    print(`Warning: ${missingBridgeFilter.name}: ${missingBridgeFilter.detail}; ${missingBridgeFilter.fix}`);
   }
   if (await driver.network.isHubUnreachable()) print(`Warning: ${unreachableHubWarning}`);
 }

@@ -9,7 +9,7 @@ async function checks(
   sysctls: Readonly<Record<string, string | undefined>> = {},
   failure?: Partial<ProbeFailure>,
 ): Promise<readonly HostCheck[]> {
-  const settings = { 'user/max_user_namespaces': '100', 'net/bridge/bridge-nf-call-iptables': '0', ...sysctls };
+  const settings = { 'user/max_user_namespaces': '100', ...sysctls };
   const facts: HostFacts = {
     platform: 'linux',
     architecture: 'x64',
@@ -23,7 +23,6 @@ async function checks(
     hasIdMapTools: true,
     cgroupProblem: undefined,
     tunProblem: undefined,
-    canLoadBridgeFilter: () => false,
     sysctl: (name) => (settings as typeof sysctls)[name],
     ...changes,
   };
@@ -60,12 +59,9 @@ test("AppArmor's restriction is no problem if the probe passes, as it does with 
   expect(await checks({}, restricted)).toEqual([]);
 });
 
-test('missing IDs, cgroups, br_netfilter and /dev/net/tun are warnings', async () => {
-  const found = await checks(
-    { hasIdMapTools: false, cgroupProblem: { message: 'cgroup v1' }, tunProblem: 'denied' },
-    { 'net/bridge/bridge-nf-call-iptables': undefined },
-  );
-  expect(found.map(({ name }) => name)).toEqual(['subordinate IDs', 'cgroups', 'br_netfilter', '/dev/net/tun']);
+test('missing IDs, cgroups and /dev/net/tun are warnings', async () => {
+  const found = await checks({ hasIdMapTools: false, cgroupProblem: { message: 'cgroup v1' }, tunProblem: 'denied' });
+  expect(found.map(({ name }) => name)).toEqual(['subordinate IDs', 'cgroups', '/dev/net/tun']);
   expect(found[0]?.fix).toMatch(/install uidmap(?!.*usermod)/);
   expect(isUsable(found)).toBe(true);
 });
@@ -79,10 +75,4 @@ test("a user's range is found by name or ID, and must be large enough", () => {
 test('OOM scores are restricted only without CAP_SYS_RESOURCE', () => {
   expect(canLowerOomScore('CapPrm:\t0\nCapEff:\t000001ffffffffff\n')).toBe(true);
   expect(canLowerOomScore('CapPrm:\t000001ffffffffff\nCapEff:\t000001fffeffffff\n')).toBe(false);
-});
-
-test('root gets a warning if br_netfilter cannot be loaded, as in a container', async () => {
-  const absent = { 'net/bridge/bridge-nf-call-iptables': undefined };
-  expect(await checks({ isRoot: true }, absent)).toMatchObject([{ name: 'br_netfilter', status: 'warning' }]);
-  expect(await checks({ isRoot: true, canLoadBridgeFilter: () => true }, absent)).toEqual([]);
 });

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { release, userInfo } from 'node:os';
 import { attempt } from '../../base/errors.ts';
@@ -8,7 +7,7 @@ import { controllerProblem, delegationProblem, type CgroupProblem } from './cgro
 import { packageDirectory } from './package-directory.ts';
 import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
 import { probeHost, probeResults, probeSteps, type ProbeResult } from './probe/probe-host.ts';
-import { hasIdMapTools, isInContainer, isRoot, mayLoadModules, subordinateRanges, userName } from './user-namespace.ts';
+import { hasIdMapTools, isInContainer, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 import { readValue } from './proc.ts';
 
 /** The properties of the host that the checks use. */
@@ -19,8 +18,6 @@ export interface HostFacts extends FailureFacts {
   readonly user: string;
   readonly hasSubordinateIds: boolean;
   readonly hasIdMapTools: boolean;
-  /** Whether a start would succeed in loading br_netfilter. */
-  readonly canLoadBridgeFilter: () => boolean;
   /** Undefined when nodes can have cgroups. */
   readonly cgroupProblem: CgroupProblem | undefined;
   /** Undefined when /dev/net/tun can be opened. */
@@ -44,11 +41,6 @@ function cgroupProblem(): CgroupProblem | undefined {
   return message === undefined ? undefined : { message };
 }
 
-function canLoadBridgeFilter(): boolean {
-  const env = { PATH: `/usr/sbin:/sbin:${process.env['PATH']}` };
-  return mayLoadModules() && spawnSync('modprobe', ['--dry-run', 'br_netfilter'], { env }).status === 0;
-}
-
 function hostFacts(): HostFacts {
   const isLinux = process.platform === 'linux';
   return {
@@ -64,7 +56,6 @@ function hostFacts(): HostFacts {
     hasOtherGroup: attempt(() => userInfo().gid !== process.getgid?.()) ?? false,
     hasSubordinateIds: subordinateRanges() !== undefined,
     hasIdMapTools: hasIdMapTools(),
-    canLoadBridgeFilter,
     cgroupProblem: isLinux ? cgroupProblem() : undefined,
     tunProblem: isLinux ? tunProblem() : undefined,
   };
@@ -137,19 +128,6 @@ function cgroups({ isRoot: root, cgroupProblem: problem, user }: HostFacts): Hos
   };
 }
 
-export const missingBridgeFilter: HostCheck = {
-  name: 'br_netfilter',
-  status: 'warning',
-  detail: 'the module is not loaded, so network policies do not apply between pods on one node',
-  fix: 'as root on the host, run "modprobe br_netfilter; echo br_netfilter > /etc/modules-load.d/coxswain.conf"',
-};
-
-function bridgeFilter({ sysctl, canLoadBridgeFilter: canLoad }: HostFacts): HostCheck {
-  const { name } = missingBridgeFilter;
-  if (sysctl('net/bridge/bridge-nf-call-iptables') !== undefined) return { name, status: 'ok', detail: 'loaded' };
-  return canLoad() ? { name, status: 'ok', detail: 'is loaded when a cluster starts' } : missingBridgeFilter;
-}
-
 function tun({ tunProblem: problem }: HostFacts): HostCheck {
   const name = '/dev/net/tun';
   if (problem === undefined) return { name, status: 'ok', detail: 'pods can have outbound access' };
@@ -164,7 +142,7 @@ export async function namespaceHostChecks(
 ): Promise<readonly HostCheck[]> {
   const system = kernel(facts);
   if (system.status === 'failed') return [system];
-  const others = [...(facts.isRoot ? [] : [subordinateIds]), cgroups, bridgeFilter, tun];
+  const others = [...(facts.isRoot ? [] : [subordinateIds]), cgroups, tun];
   return [system, ...probeChecks(await probe(stateDirectory), facts), ...others.map((check) => check(facts))];
 }
 

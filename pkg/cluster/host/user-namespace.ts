@@ -21,11 +21,6 @@ export function isInContainer(): boolean {
   return ['/.dockerenv', '/run/.containerenv'].some((file) => existsSync(file));
 }
 
-/** Whether this process may load br_netfilter. In a container, it could not keep the module off the host's bridges. */
-export function mayLoadModules(): boolean {
-  return isRoot() && !isInUserNamespace('self') && !isInContainer();
-}
-
 /** Returns a user's first range in /etc/subuid or /etc/subgid that is large enough. Both name users, not groups. */
 export function parseIdRange(text: string, owners: readonly string[]): IdRange | undefined {
   return text

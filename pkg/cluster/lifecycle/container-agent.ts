@@ -17,7 +17,7 @@ import {
   type NodeState,
 } from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
-import { missingBridgeFilter, namespaceHostChecks } from '../host/namespace-checks.ts';
+import { namespaceHostChecks } from '../host/namespace-checks.ts';
 import { ownInstallation, packageDirectory } from '../host/package-directory.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { LocalCluster } from './local-cluster.ts';
@@ -63,10 +63,9 @@ async function findHost({ offline }: ClusterSpec, engine: AgentEngine): Promise<
 }
 
 /** Returns what the engine's kernel lacks. The host cannot try that kernel itself. */
-async function kernelWarnings(stateDirectory: string, sharesKernel: boolean): Promise<readonly string[]> {
-  const names = ['packet rules', ...(sharesKernel ? [] : [missingBridgeFilter.name])];
+async function kernelWarnings(stateDirectory: string): Promise<readonly string[]> {
   return (await namespaceHostChecks(stateDirectory))
-    .filter(({ name, status }) => status === 'warning' && names.includes(name))
+    .filter(({ name, status }) => status === 'warning' && name === 'packet rules')
     .map(({ name, detail, fix }) => `Warning: ${name} on the engine's host: ${detail}; ${fix}`);
 }
 
@@ -108,9 +107,9 @@ function methodsOf(
   const cluster = open();
   return {
     ...imageMethods(cluster, host.progress.write),
-    start: async ({ isReset, spec, changes, from, force, recoversEtcd, sharesKernel, ...engine }) => {
+    start: async ({ isReset, spec, changes, from, force, recoversEtcd, ...engine }) => {
       if (cluster.record?.isComplete !== true)
-        for (const warning of await kernelWarnings(stateDirectory, sharesKernel)) host.print(warning);
+        for (const warning of await kernelWarnings(stateDirectory)) host.print(warning);
       const engineHost = await findHost(spec, engine);
       // The engine may have lost its volume, in which case the cluster is created again.
       const target = open(engineHost, changes);

@@ -16,7 +16,7 @@ import { finishAll } from '../host/in-parallel.ts';
 type PackageFiles = Iterable<string> | AsyncIterable<string>;
 
 /** The nodes of kind lack these CNI plugins too. */
-export const extraCniPlugins = 'dhcp firewall host-device ipvlan macvlan sbr static tuning vlan vrf'.split(' ');
+export const extraCniPlugins = 'dhcp firewall host-device ipvlan macvlan sbr static vlan vrf'.split(' ');
 
 /** Nodes need none of these. The copyright files in /usr/share/doc stay, because the result is redistributed. */
 export const excludedFiles = [

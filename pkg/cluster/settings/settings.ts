@@ -129,7 +129,7 @@ export const settings = {
     flag: 'extra-cni-plugins',
     type: boolean,
     default: false,
-    description: 'Give the nodes ten more CNI plugins, such as macvlan, ipvlan, static and tuning.',
+    description: 'Give the nodes nine more CNI plugins, such as macvlan, ipvlan and static.',
   }),
   disable: setting({
     ...ofCluster,

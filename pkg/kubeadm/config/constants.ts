@@ -39,8 +39,11 @@ export const kubeadmPaths = {
   /** Written by pkg/addons/pod-network. Other files in the directory belong to other software, such as Podman. */
   cniConfig: '/etc/cni/net.d/10-coxswain.conflist',
   kindCniConfig: '/etc/cni/net.d/10-kindnet.conflist',
-  /** The bridge and the address allocation directory of that configuration. */
+  /** Written by deploy/node/network.sh for a cluster that still runs release 2.5.0 or older. */
+  convertedCniConfig: '/etc/cni/net.d/10-coxswain-routed.conflist',
+  /** A node has this bridge from its upgrade of release 2.5.0 or older until it reboots. */
   bridge: 'cni0',
+  /** The address allocation directory of that configuration. */
   podAddresses: '/run/cni-ipam',
   podLogs: '/var/log/pods',
 } as const;

@@ -57,14 +57,14 @@ function directoryAvailable(directory: string): Check {
 }
 
 /** If `needed` is true, pod networking requires the setting. Otherwise only some pods depend on it. */
-function switchedOn(file: string, needed: boolean): Check {
+function switchedOn(file: string): Check {
   return {
     name: `FileContent-${pathName(file)}`,
     sendRequest: async ({ files }) => {
       const text = await files.readIfExists(file);
       if (text?.trim() === '1') return {};
       const problem = text === undefined ? `${file} does not exist` : `${file} contents are not set to 1`;
-      return needed ? { errors: [problem] } : { warnings: [problem] };
+      return { errors: [problem] };
     },
   };
 }
@@ -179,8 +179,7 @@ function anyNode(registration: NodeRegistration): readonly Check[] {
   return [
     runtimeResponds(registration),
     kubeletService,
-    switchedOn('/proc/sys/net/ipv4/ip_forward', true),
-    switchedOn('/proc/sys/net/bridge/bridge-nf-call-iptables', false),
+    switchedOn('/proc/sys/net/ipv4/ip_forward'),
     swap,
     commandFound('kubelet', true),
     commandFound('mount', true),

@@ -12,7 +12,6 @@ afterEach(() => fixture?.remove());
 async function hostChecks(host: Partial<Host> = {}): Promise<NodeFixture> {
   fixture = createFixture(host);
   await fixture.files.write('/proc/sys/net/ipv4/ip_forward', '1\n');
-  await fixture.files.write('/proc/sys/net/bridge/bridge-nf-call-iptables', '1\n');
   await fixture.files.write('/sys/fs/cgroup/cgroup.controllers', 'cpuset cpu io memory pids\n');
   return fixture;
 }

@@ -65,7 +65,7 @@ async function cleanUp(context: ResetContext): Promise<void> {
   printLine('[reset] Stopping the kubelet and the pods of this node');
   await stopKubelet(context);
   await removeSandboxes(context);
-  for (const file of [kubeadmPaths.cniConfig, kubeadmPaths.kindCniConfig]) {
+  for (const file of [kubeadmPaths.cniConfig, kubeadmPaths.kindCniConfig, kubeadmPaths.convertedCniConfig]) {
     if (!files.exists(file)) continue;
     // The node may get a different pod CIDR next time, so the bridge must not keep its address.
     await host.run('ip', ['link', 'delete', kubeadmPaths.bridge]);

@@ -18,7 +18,7 @@ interface NodeRow {
 
 function configuration(subnet: string): string {
   const ipam = { type: 'host-local', ranges: [[{ subnet }]], routes: [{ dst: '0.0.0.0/0' }] };
-  const plugins = [{ type: plugin, bridge: 'own0', isGateway: true, hairpinMode: true, ipam }];
+  const plugins = [{ type: plugin, ipam }];
   return JSON.stringify({ cniVersion: '1.0.0', name: 'own', plugins });
 }
 
@@ -28,7 +28,7 @@ function manifest(nodes: readonly NodeRow[], image: string): string {
     return `[ "$NODE" = ${name} ] || ip route replace ${spec.podCIDR} via ${address}`;
   });
   const data = {
-    [plugin]: '#!/bin/sh\nexec "${0%/*}/bridge"\n',
+    [plugin]: '#!/bin/sh\nexec "${0%/*}/ptp"\n',
     'install.sh': `install -m 755 /own/${plugin} /opt/cni/bin/ && ${routes.join(' && ')} && cp "/own/$NODE" /etc/cni/net.d/10-own.conflist\n`,
     ...Object.fromEntries(nodes.map(({ metadata, spec }) => [metadata.name, configuration(spec.podCIDR)])),
   };

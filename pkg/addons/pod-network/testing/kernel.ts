@@ -27,7 +27,7 @@ export class Kernel {
     let stdout = '';
     if (call === 'ip -4 route show')
       stdout = [...this.routes].map(([range, via]) => `${range} via ${via} dev eth0\n`).join('');
-    if (call === 'ip -o addr show' && !args.includes('cni0'))
+    if (call === 'ip -o addr show')
       stdout = [...this.addresses].map(([address, rest]) => `2: eth0    inet ${address}/24 ${rest}\n`).join('');
     if (call === 'ip -o -force -batch')
       stdout = [...input.matchAll(/^route get (\S+)$/gm)]

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { release, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { engineAddresses } from './engine-address.ts';
@@ -95,16 +95,6 @@ test('on macOS, a Podman machine of any name is tried', () => {
   writeFileSync(path.join(directory, 'podman/dev-api.sock'), '');
   const addresses = engineAddresses({ HOME: directory, TMPDIR: directory }, 'darwin');
   expect(addresses.at(-1)?.url).toBe(`unix://${directory}/podman/dev-api.sock`);
-});
-
-test('br_netfilter is checked only for an engine on this kernel', async () => {
-  const address = { url: 'unix:///a', origin: '', options: {} };
-  const problems = async (KernelVersion: string): Promise<readonly string[]> =>
-    engineChecks(await factsOf('Engine', { KernelVersion }), address, false)
-      .slice(1)
-      .map(({ name }) => name);
-  expect(await problems(release())).toEqual(['br_netfilter']);
-  expect(await problems('6.10.14-linuxkit')).toEqual([]);
 });
 
 test("the container has all capabilities, as kind's has, unless the engine could fail to start it", async () => {

@@ -1,4 +1,3 @@
-import { release } from 'node:os';
 import type Docker from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import type { Environment } from '../../host/host-user.ts';
@@ -20,8 +19,6 @@ export interface EngineFacts {
   readonly memoryBytes: number;
   /** Whether host.docker.internal leads to the host's loopback, as it does for an engine in a virtual machine. */
   readonly reachesHostLoopback: boolean;
-  /** Whether its containers run on this process's kernel. */
-  readonly sharesKernel: boolean;
 }
 
 interface EngineInfo {
@@ -78,7 +75,6 @@ export async function engineFacts(docker: Docker): Promise<EngineFacts> {
     missingControllers: await missingControllers(docker, info, { isPodman, isRootless }),
     memoryBytes: info.MemTotal ?? 0,
     reachesHostLoopback: process.platform !== 'linux' || /Desktop/.test(info.OperatingSystem ?? ''),
-    sharesKernel: info.KernelVersion === undefined ? process.platform === 'linux' : info.KernelVersion === release(),
   };
 }
 

@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs';
 import { errorMessage } from '../../../base/errors.ts';
 import type { HostCheck } from '../../host/host-check.ts';
 import type { Environment } from '../../host/host-user.ts';
-import { missingBridgeFilter } from '../../host/namespace-checks.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { remoteHostOf, type EngineAddress } from './engine-address.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
@@ -11,8 +9,7 @@ const memoryWantedBytes = 1.8 * 2 ** 30;
 /** Docker 20.10 added private cgroup namespaces. */
 const majorMin = { Docker: 20, Podman: 4 } as const;
 
-/** `hasBridgeFilter` describes this kernel. The cluster's container checks any other when it starts. */
-export function engineChecks(facts: EngineFacts, address: EngineAddress, hasBridgeFilter = true): readonly HostCheck[] {
+export function engineChecks(facts: EngineFacts, address: EngineAddress): readonly HostCheck[] {
   const { url, origin } = address;
   const { product, version, osType, isRootless, cgroupVersion, missingControllers, memoryBytes } = facts;
   const host = remoteHostOf(address);
@@ -50,7 +47,6 @@ export function engineChecks(facts: EngineFacts, address: EngineAddress, hasBrid
       detail: `the engine runs on ${host}, so --mount and --registry refer to that computer`,
       fix: 'use a local engine if you need these flags',
     },
-    facts.sharesKernel && !hasBridgeFilter && missingBridgeFilter,
     memoryBytes < memoryWantedBytes && {
       name: 'memory',
       status: 'warning',
@@ -66,7 +62,7 @@ export function engineChecks(facts: EngineFacts, address: EngineAddress, hasBrid
 export async function dockerChecks(env: Environment = process.env): Promise<readonly HostCheck[]> {
   try {
     const { docker, address } = await connectEngine(env);
-    return engineChecks(await engineFacts(docker), address, existsSync('/proc/sys/net/bridge'));
+    return engineChecks(await engineFacts(docker), address);
   } catch (err) {
     const fix = err instanceof ClusterError && { fix: err.fix };
     // The message of a ClusterError already includes its cause.

@@ -1,11 +1,9 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { unusableImages } from '../../images/ctr-tables.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
-import { loadBridgeFilter, unloadBridgeFilter, type BridgeFilterHost } from './bridge-filter.ts';
 import { encodeFstab, readCgroupLayout, systemMounts } from './mount-table.ts';
-import { listDirectory, readValue } from '../../host/proc.ts';
 import { persistentPaths } from '../../state/node-disk.ts';
 
 let directory = '';
@@ -21,58 +19,6 @@ function create(...names: readonly string[]): void {
     if (!name.endsWith('/')) writeFileSync(path.join(directory, name), '1');
   }
 }
-
-describe('br_netfilter', () => {
-  let host: BridgeFilterHost;
-  let hasOtherBridges = false;
-  const sysctls = (): readonly string[] =>
-    listDirectory(host.sysctls).map((name) => readValue(path.join(host.sysctls, name)));
-  beforeEach(() => {
-    hasOtherBridges = false;
-    host = {
-      marker: path.join(directory, 'marker'),
-      sysctls: path.join(directory, 'bridge'),
-      run(command) {
-        if (command === 'rmmod') rmSync(this.sysctls, { recursive: true });
-        else if (!existsSync(this.sysctls)) create('bridge/bridge-nf-call-ip6tables', 'bridge/bridge-nf-call-iptables');
-        return Promise.resolve(true);
-      },
-      hasOtherBridges: () => Promise.resolve(hasOtherBridges),
-    };
-  });
-
-  test("has no effect on the host's bridges, and is unloaded with the cluster", async () => {
-    await loadBridgeFilter(host);
-    expect(sysctls()).toEqual(['0', '0']);
-    await unloadBridgeFilter(host);
-    expect(listDirectory(directory)).toEqual([]);
-  });
-
-  test('is left alone if it was loaded already', async () => {
-    await host.run('modprobe');
-    await loadBridgeFilter(host);
-    await unloadBridgeFilter(host);
-    expect(sysctls()).toEqual(['1', '1']);
-  });
-
-  test('stays loaded while another namespace has a bridge, or if filtering was turned on since', async () => {
-    await loadBridgeFilter(host);
-    hasOtherBridges = true;
-    await unloadBridgeFilter(host);
-    expect(sysctls()).toEqual(['0', '0']);
-    hasOtherBridges = false;
-    create('bridge/bridge-nf-call-iptables');
-    await unloadBridgeFilter(host);
-    expect([sysctls(), existsSync(host.marker)]).toEqual([['0', '1'], false]);
-  });
-
-  test('is turned off by the next start if loading was interrupted', async () => {
-    await host.run('modprobe');
-    writeFileSync(host.marker, 'loading\n');
-    await loadBridgeFilter(host);
-    expect(sysctls()).toEqual(['0', '0']);
-  });
-});
 
 test('an fstab escapes whitespace and backslashes', () => {
   expect(encodeFstab([['/a b\\c\td\n', '/e', 'none', 'bind']])).toBe('/a\\040b\\134c\\011d\\012 /e none bind 0 0\n');

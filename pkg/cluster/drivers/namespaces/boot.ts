@@ -12,7 +12,6 @@ import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
 import { layerStoreOnNode, provideLayerStore } from '../../images/shared-layers/layer-store.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
-import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
 import { delegatedScope, delegationProblem } from '../../host/cgroup-support.ts';
 import {
   canCreateCgroups,
@@ -47,7 +46,7 @@ import {
   type SandboxPaths,
 } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
-import { isInUserNamespace, isRoot, mayLoadModules } from '../../host/user-namespace.ts';
+import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 import { mountsOfNode, isAtOrBelow } from '../../config/cluster-settings.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
@@ -132,7 +131,6 @@ export async function bootSandbox(
   await sweepCgroups(sandboxCgroup(root));
   const cgroup = newSandboxCgroup();
   await writeStateFile(sandboxFiles.cgroup.pathIn(root), `${cgroup}\n`);
-  if (mayLoadModules()) await loadBridgeFilter(bridgeFilterHost(toolbox));
   for (const name of ['pid', 'ready', 'uplinkPid', 'ports'] as const)
     await rm(sandboxFiles[name].pathIn(root), { force: true });
   for (const name of listDirectory(sandboxFiles.nodes.pathIn(root)))
@@ -192,9 +190,7 @@ export function killNode(root: string, name: string, sandbox: number): Promise<v
 
 /** Removes what a stopped sandbox has left on the host. systemd removes the cgroups of a rootless one. */
 export async function cleanUpSandbox(root: string): Promise<void> {
-  if (!isRoot()) return;
-  await sweepCgroups(sandboxCgroup(root));
-  await unloadBridgeFilter(bridgeFilterHost(new Toolbox(path.dirname(root))));
+  if (isRoot()) await sweepCgroups(sandboxCgroup(root));
 }
 
 export interface NodeBoot {

@@ -7,10 +7,9 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostNames } from '../../contracts/topology.ts';
 import { hostName } from '../../drivers/docker/node-container.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
-import { pathExists } from '../../state/stored-file.ts';
 import { containerFirewallRules, gatewayRejection, isHostInPodRange } from './container-firewall.ts';
 
-const loadModules = "run 'sudo modprobe -a br_netfilter nf_tables nft_compat' on the Docker host";
+const loadModules = "run 'sudo modprobe -a nf_tables nft_compat' on the Docker host";
 
 /** Calls the functions with which every node sets up its network. An error names `feature`. */
 async function runNetworkFunctions(script: string, feature: string, fix: string): Promise<void> {
@@ -58,10 +57,6 @@ export async function connectContainer(address: string, ranges: ClusterRanges): 
     mustRun('ip', ['route', 'replace', 'unreachable', ranges.pods[0], 'metric', '4000']),
     writePodResolver(address),
   ]);
-  if (!pathExists('/proc/sys/net/bridge')) {
-    // The Testcontainers module shows lines of this form to the user.
-    process.stderr.write(`warning: NetworkPolicies do not apply between pods; ${loadModules}\n`);
-  }
   const uplink = { ranges, hostAddress, reachesHostLoopback: Boolean(process.env['COXSWAIN_HOST_LOOPBACK']) };
   await mustRun('iptables-restore', ['--noflush', '-w'], { input: containerFirewallRules(uplink), fix: loadModules });
   if (hostAddress !== undefined) {
@@ -73,7 +68,7 @@ export async function connectContainer(address: string, ranges: ClusterRanges): 
   }
   if (isOfflineEnvironment(process.env)) await rejectGateways('ip', gateways);
   if (isDualStack(ranges)) {
-    await runNetworkFunctions('enable_ipv6 && filter_bridge ip6tables', 'IPv6', 'omit the IPv6 ranges');
+    await runNetworkFunctions('enable_ipv6', 'IPv6', 'omit the IPv6 ranges');
     await rejectGateways('ip6', await defaultGateways('-6'));
   }
 }

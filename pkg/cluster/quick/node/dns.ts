@@ -14,7 +14,7 @@ const ports = [
 
 /**
  * Adapts kubeadm's Corefile for a DNS server outside a pod. It binds to the node's address: a wildcard socket would
- * reply from the bridge's address, and pods would drop those replies. It has no lame duck period: no other replica could
+ * reply from the pods' gateway, and pods would drop those replies. It has no lame duck period: no other replica could
  * take over, so that would only delay every stop.
  */
 export function dnsCorefile(
