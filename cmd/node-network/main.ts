@@ -1,5 +1,6 @@
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
+import type { IpFamily } from '../../pkg/base/ip-address.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -102,12 +103,14 @@ export async function main(argv: readonly string[]): Promise<void> {
     const backend = chosen === 'auto' ? await Iptables.detect() : (chosen as IptablesBackend);
     logger.info({ backend, node: options.required('node-name') }, 'starting');
     const attachments = (): CniResults => new CniResults(options.string('cni-cache-dir'), logger);
+    const iptables = (family: IpFamily): Iptables => new Iptables(backend, runSystemCommand, family);
     const policies = new PolicyEnforcer(options.required('node-name'), {
       ...deps,
       client,
       nodes: informer,
       attachments,
       run: runSystemCommand,
+      iptables,
     });
     const network = new NodeNetwork(
       {
@@ -121,7 +124,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       {
         client,
         nodes: informer,
-        iptables: (family) => new Iptables(backend, runSystemCommand, family),
+        iptables,
         run: runSystemCommand,
         policies,
         clock,

@@ -32,3 +32,19 @@ test('a pod keeps its address while its result cannot be read, and loses it with
   stop.abort();
   await running;
 });
+
+test('a result from before a reboot gives no address, and a refresh needs no watch', async () => {
+  const directory = temporaryDirectory('results-');
+  const write = (name: string, interfaces: readonly object[]): void => {
+    const result = { ips: [{ address: '10.0.0.2/24' }], interfaces };
+    writeFileSync(path.join(directory, `${name}-eth0`), JSON.stringify({ cniArgs: [['K8S_POD_NAME', name]], result }));
+  };
+  write('former', [{ name: 'vethgone' }]);
+  write('web', []);
+  const results = new CniResults(directory, silentLogger);
+  await results.refresh();
+  expect(results.list()).toMatchObject([{ key: '/web' }]);
+  rmSync(path.join(directory, 'web-eth0'));
+  await results.refresh();
+  expect(results.list()).toEqual([]);
+});

@@ -1,7 +1,7 @@
-import { type FSWatcher, type Stats, watch } from 'node:fs';
+import { existsSync, type FSWatcher, type Stats, watch } from 'node:fs';
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { attempt, errorMessage, isNotFound } from '../../../base/errors.ts';
+import { attempt, errorMessage, ifMissing, isNotFound } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -20,6 +20,8 @@ export interface PodAttachment {
   readonly uid: string;
   readonly addresses: readonly string[];
   readonly limits: readonly BandwidthLimit[];
+  /** The node's end of the pod's link. */
+  readonly device?: string | undefined;
 }
 
 /** Provides the addresses of this node's pods before their containers start. */
@@ -27,6 +29,11 @@ export interface Attachments extends Runnable {
   /** The newest owner of each address comes last. */
   list(): readonly PodAttachment[];
   onChange(listener: () => void): void;
+}
+
+export interface RefreshableAttachments extends Attachments {
+  /** Catches up with changes that have not been reported yet. */
+  refresh(): Promise<void>;
 }
 
 interface CachedResult {
@@ -38,19 +45,24 @@ interface CachedResult {
   } | null;
 }
 
+function nodeDevice({ result }: CachedResult, prefix: string): string | undefined {
+  return result?.interfaces?.find(({ name, sandbox }) => (sandbox ?? '') === '' && name?.startsWith(prefix))?.name;
+}
+
+/** Results outlive a reboot, after which other pods get their addresses. */
+function isConnected({ device }: PodAttachment): boolean {
+  return device === undefined || existsSync(`/proc/sys/net/ipv4/conf/${device}`);
+}
+
 /**
  * Ingress is limited on the host side of the pod's link, and egress on a device that the plugin creates. Some runtimes
  * capitalize the field names.
  */
-function limitsOf({ capabilityArgs, result }: CachedResult): readonly BandwidthLimit[] {
-  const requested = capabilityArgs?.bandwidth ?? {};
-  const here = (result?.interfaces ?? []).flatMap(({ name, sandbox }) => ((sandbox ?? '') === '' ? (name ?? []) : []));
+function limitsOf(cached: CachedResult): readonly BandwidthLimit[] {
+  const requested = cached.capabilityArgs?.bandwidth ?? {};
   return [
-    {
-      device: here.find((name) => name.startsWith('veth')),
-      rate: requested['ingressRate'] ?? requested['IngressRate'],
-    },
-    { device: here.find((name) => name.startsWith('bwp')), rate: requested['egressRate'] ?? requested['EgressRate'] },
+    { device: nodeDevice(cached, 'veth'), rate: requested['ingressRate'] ?? requested['IngressRate'] },
+    { device: nodeDevice(cached, 'bwp'), rate: requested['egressRate'] ?? requested['EgressRate'] },
   ].flatMap(({ device, rate = 0 }) => (device === undefined || rate === 0 ? [] : { device, bitsPerSecond: rate }));
 }
 
@@ -67,6 +79,7 @@ export function parseResult(text: string): PodAttachment | undefined {
     uid: values.get('K8S_POD_UID') ?? '',
     addresses,
     limits: limitsOf(cached),
+    device: nodeDevice(cached, 'veth'),
   };
 }
 
@@ -74,7 +87,7 @@ export function parseResult(text: string): PodAttachment | undefined {
  * Watches the runtime's libcni cache, which has one file per pod, written when the pod's network is set up. The API
  * server learns a pod's address only after its containers are running.
  */
-export class CniResults implements Attachments {
+export class CniResults implements RefreshableAttachments {
   readonly name = 'CNI results';
   readonly #directory: string;
   readonly #logger: Logger;
@@ -97,7 +110,7 @@ export class CniResults implements Attachments {
     await mkdir(this.#directory, { recursive: true });
     const watcher = this.#watch();
     try {
-      for (const name of await readdir(this.#directory)) await this.#read(name);
+      await this.refresh();
       await aborted(signal);
     } finally {
       watcher?.close();
@@ -105,7 +118,14 @@ export class CniResults implements Attachments {
     }
   }
 
-  /** If the watch fails, for example at the inotify instance limit, addresses come from the API server instead. */
+  async refresh(): Promise<void> {
+    const names = new Set(await readdir(this.#directory).catch(ifMissing([])));
+    const added = [...names].filter((name) => !this.#files.has(name));
+    const removed = [...this.#files.keys()].filter((name) => !names.has(name));
+    for (const name of [...added, ...removed]) await this.#read(name);
+  }
+
+  /** If the watch fails, for example at the inotify instance limit, only `refresh` finds changes. */
   #watch(): FSWatcher | undefined {
     try {
       const watcher = watch(this.#directory, { persistent: false }, (_, name) => {
@@ -137,7 +157,7 @@ export class CniResults implements Attachments {
     const [text, details] = found;
     const attachment = text === undefined ? undefined : parseResult(text);
     const before = this.#files.get(name)?.attachment;
-    if (attachment !== undefined && details !== undefined)
+    if (attachment !== undefined && details !== undefined && isConnected(attachment))
       this.#files.set(name, { attachment, modifiedMs: details.mtimeMs });
     else if (text === undefined) this.#files.delete(name);
     if (before?.addresses.join() !== this.#files.get(name)?.attachment.addresses.join())

@@ -3,8 +3,8 @@ import type { Attachments } from './cni-results.ts';
 import type { PolicyPod } from './policy-pod.ts';
 
 /**
- * Returns the pods with their current addresses. For pods on this node, CNI results take precedence over the API
- * server, which learns an address late and keeps it for a while after the plugin has reassigned it.
+ * Returns the pods with their current addresses. Those of pods on this node come from CNI results. The API server
+ * learns an address late, and keeps it after the plugin has released it, when the next pod would inherit its rules.
  */
 export function knownPods(
   pods: readonly PolicyPod[],
@@ -18,6 +18,8 @@ export function knownPods(
   return pods.map((pod) => {
     if (pod.nodeName !== nodeName) return pod;
     const attached = addressesOf.get(`${pod.key} ${pod.uid}`) ?? addressesOf.get(`${pod.key} `);
-    return { ...pod, addresses: attached ?? pod.addresses.filter((address) => !ownerOf.has(address)) };
+    // A static pod runs with another uid than its mirror pod has.
+    const addresses = attached ?? pod.addresses.filter((address) => ownerOf.get(address)?.key === pod.key);
+    return { ...pod, addresses };
   });
 }

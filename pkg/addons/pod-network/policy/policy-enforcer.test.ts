@@ -11,17 +11,22 @@ import { namespaces, networkPolicies, nodes, pods } from '../../../client/resour
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
-import type { CommandRunner } from '../../../iptables/iptables.ts';
-import { CniResults, type Attachments, type PodAttachment } from './cni-results.ts';
+import { type CommandRunner, Iptables } from '../../../iptables/iptables.ts';
+import { MemoryTables } from '../../../iptables/testing/memory-tables.ts';
+import { CniResults, type PodAttachment, type RefreshableAttachments } from './cni-results.ts';
 import { PolicyEnforcer } from './policy-enforcer.ts';
 
 /** Keeps the verdict of each address in the map of one direction, as the scripts change it. */
 class Kernel {
   exists = false;
   scripts = 0;
+  hasNft = true;
+  readonly tables = new MemoryTables();
   readonly ingress = new Map<string, string>();
   readonly run: CommandRunner = (command, args, input) => {
-    if (command !== 'nft') return Promise.resolve({ code: 0, stdout: '', stderr: '' });
+    const ofTables = this.tables.run(command, args, input);
+    if (ofTables !== undefined) return Promise.resolve(ofTables);
+    if (!this.hasNft) return Promise.resolve({ code: 1, stdout: '', stderr: 'Protocol not supported\n' });
     if (args[0] === '-t') return Promise.resolve({ code: this.exists ? 0 : 1, stdout: '', stderr: '' });
     this.scripts++;
     for (const line of input.split('\n')) {
@@ -54,9 +59,11 @@ test('rules exist only while there are policies, and a pod has its own before th
   const client = transport.client(deps);
   const kernel = new Kernel();
   const informer = new Informer(client, nodes, {}, deps);
-  let attached: readonly PodAttachment[] = [];
+  const web = { key: 'default/web', uid: 'web', addresses: ['172.16.1.2'], limits: [] };
+  let attached: readonly PodAttachment[] = [web];
   let notify = (): void => undefined;
-  const attachments: Attachments = {
+  const attachments: RefreshableAttachments = {
+    refresh: () => Promise.resolve(),
     name: 'attachments',
     run: aborted,
     list: () => attached,
@@ -68,6 +75,7 @@ test('rules exist only while there are policies, and a pod has its own before th
     nodes: informer,
     attachments: () => attachments,
     run: kernel.run,
+    iptables: (family) => new Iptables('nft', kernel.run, family),
   });
   server.seed(nodes, {
     apiVersion: 'v1',
@@ -78,6 +86,8 @@ test('rules exist only while there are policies, and a pod has its own before th
   });
   server.seed(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } });
   server.seed(pods, pod('web', '172.16.1.2') as never);
+  // This pod has lost its address in a reboot, so the next pod with that address must not be open.
+  server.seed(pods, pod('former', '172.16.1.3') as never);
   const reports: unknown[] = [];
   enforcer.onChange(() => reports.push([enforcer.hasRules, kernel.exists]));
   const stop = new AbortController();
@@ -97,7 +107,7 @@ test('rules exist only while there are policies, and a pod has its own before th
   await advanceSeconds(clock, 1);
   expect([...kernel.ingress]).toEqual([['172.16.1.2', 'accept']]);
   server.seed(pods, pod('db', undefined) as never);
-  attached = [{ key: 'default/db', uid: 'db', addresses: ['172.16.1.3'], limits: [] }];
+  attached = [web, { key: 'default/db', uid: 'db', addresses: ['172.16.1.3'], limits: [] }];
   notify();
   await advanceSeconds(clock, 0.1);
   expect([...kernel.ingress]).toEqual([
@@ -111,6 +121,7 @@ test('rules exist only while there are policies, and a pod has its own before th
   kernel.exists = false;
   await advanceSeconds(clock, 61);
   expect([kernel.exists, kernel.ingress.size]).toEqual([true, 2]);
+  expect(kernel.tables.text()).not.toContain('COXSWAIN-NP');
   server.remove(networkPolicies, 'default/closed');
   await advanceSeconds(clock, 1);
   expect([kernel.exists, enforcer.problem]).toEqual([false, undefined]);
@@ -119,6 +130,20 @@ test('rules exist only while there are policies, and a pod has its own before th
     [true, true],
     [false, true],
   ]);
+
+  kernel.hasNft = false;
+  server.seed(networkPolicies, {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'closed', namespace: 'default' },
+    spec: { podSelector: {} },
+  });
+  await advanceSeconds(clock, 1);
+  expect(enforcer.hasRules).toBe(true);
+  expect(kernel.tables.text()).toContain('-A FORWARD -j COXSWAIN-NP-EGRESS');
+  server.remove(networkPolicies, 'default/closed');
+  await advanceSeconds(clock, 1);
+  expect(kernel.tables.text()).not.toContain('COXSWAIN-NP');
   stop.abort(new Error('test over'));
   await running;
   expect(clock.pendingTimers).toBe(0);

@@ -1,5 +1,6 @@
 import { parseCidr } from '../../../api/addresses.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import type { IpFamily } from '../../../base/ip-address.ts';
 import { jsonText } from '../../../base/json-text.ts';
 import { type Runnable, runServices } from '../../../base/lifecycle.ts';
 import { linkSignal, type LinkedSignal } from '../../../base/signals.ts';
@@ -9,21 +10,23 @@ import { Informer, type InformerEvent } from '../../../client/informer.ts';
 import { namespaces, networkPolicies, pods } from '../../../client/resources.ts';
 import type { Namespace, Node, Pod } from '../../../generated/types/core-v1.ts';
 import type { NetworkPolicy } from '../../../generated/types/networking-v1.ts';
-import type { CommandRunner } from '../../../iptables/iptables.ts';
-import { emptied, emptyTable, runNft, tableChanges, type NftTable } from '../../../iptables/nft-table.ts';
+import type { CommandRunner, Iptables } from '../../../iptables/iptables.ts';
 import { podRanges } from '../routes.ts';
-import type { Attachments } from './cni-results.ts';
+import type { RefreshableAttachments } from './cni-results.ts';
+import { IptablesRules } from './iptables-rules.ts';
 import { knownPods } from './known-pods.ts';
+import { NftRules, resyncMs } from './nft-rules.ts';
 import { planPolicies } from './policy-plan.ts';
 import { policyPod, slimPod, type PolicyPod } from './policy-pod.ts';
-import { policyTable, renderPolicies } from './render.ts';
+import type { RenderInput } from './render.ts';
 
 export interface PolicyEnforcerDependencies extends ClientDependencies {
   readonly client: ApiClient;
   readonly nodes: Informer<Node>;
   /** Creates the source of pod addresses, which runs only while policies exist. */
-  readonly attachments: () => Attachments;
+  readonly attachments: () => RefreshableAttachments;
   readonly run: CommandRunner;
+  readonly iptables: (family: IpFamily) => Iptables;
 }
 
 export interface Enforcement {
@@ -32,14 +35,13 @@ export interface Enforcement {
   onChange(listener: () => void): void;
 }
 
-const resyncMs = 30_000;
 const stopped = 'no network policies';
 
 /** The informers that run while there are policies. */
 interface Watched {
   readonly pods: Informer<Pod>;
   readonly namespaces: Informer<Namespace>;
-  readonly attachments: Attachments;
+  readonly attachments: RefreshableAttachments;
   readonly link: LinkedSignal;
   readonly ended: Promise<void>;
 }
@@ -57,9 +59,10 @@ export class PolicyEnforcer implements Runnable, Enforcement {
   readonly #views = new WeakMap<Pod, PolicyPod>();
   /** Undefined while no policy exists: then nothing is watched and no rules are written. */
   #watched: Watched | undefined;
-  /** Undefined if the kernel state is unknown, in which case the next transaction starts with an empty table. */
-  #applied: NftTable | undefined;
-  #checkedMs = 0;
+  readonly #nft: NftRules;
+  readonly #iptables: IptablesRules;
+  /** Where the rules are. Undefined before the first are written, when an earlier process may have left some. */
+  #backend: 'nft' | 'iptables' | undefined;
   #hasRules: boolean | undefined;
   readonly #listeners: (() => void)[] = [];
   /** The error of the last sync, or undefined if it succeeded or none was needed. */
@@ -67,6 +70,8 @@ export class PolicyEnforcer implements Runnable, Enforcement {
   constructor(nodeName: string, deps: PolicyEnforcerDependencies) {
     this.#nodeName = nodeName;
     this.#deps = deps;
+    this.#nft = new NftRules(deps.run, deps.clock);
+    this.#iptables = new IptablesRules(deps.iptables);
     this.#policies = new Informer(deps.client, networkPolicies, {}, deps);
     this.#queue = new WorkQueue({ name: 'network-policies', clock: deps.clock, logger: deps.logger, workers: 1 });
   }
@@ -123,24 +128,14 @@ export class PolicyEnforcer implements Runnable, Enforcement {
     if (this.#policies.size === 0) {
       this.#report(false);
       await this.#stopWatching();
-      await this.#removeTable();
+      this.#backend = undefined;
+      await this.#nft.remove();
+      await this.#removeIptablesRules();
       return;
     }
-    if (this.#watched === undefined) await this.#filterBridge();
     const watched = (this.#watched ??= this.#watch(signal));
     await Promise.all([watched.pods.waitForSync(watched.link), watched.namespaces.waitForSync(watched.link)]);
     await this.#write(watched);
-  }
-
-  /** Enables bridge filtering, so that the rules also apply to packets between two pods on this node. */
-  async #filterBridge(): Promise<void> {
-    const settings = ['iptables', 'ip6tables'].map((name) => `net.bridge.bridge-nf-call-${name}=1`);
-    const { code, stderr } = await this.#deps.run('sysctl', ['-w', ...settings], '');
-    if (code !== 0)
-      this.#deps.logger.warn(
-        { cause: stderr.trim() },
-        'policies may not be enforced between pods on this node; load br_netfilter',
-      );
   }
 
   #watch(signal: AbortSignal): Watched {
@@ -185,12 +180,16 @@ export class PolicyEnforcer implements Runnable, Enforcement {
     return kind !== 'updated' || jsonText(this.#view(object)) !== jsonText(this.#view(previous));
   }
 
-  async #write(watched: Watched): Promise<void> {
-    const { nodes, run, logger } = this.#deps;
-    const self = nodes.get(this.#nodeName);
+  #podRanges(): RenderInput['podRanges'] {
+    const self = this.#deps.nodes.get(this.#nodeName);
     const ranges = self === undefined ? [] : podRanges(self);
+    return ranges.map((cidr) => ({ cidr, family: parseCidr(cidr)?.family ?? 'IPv4' }));
+  }
+
+  async #write(watched: Watched): Promise<void> {
+    const ranges = this.#podRanges();
     if (ranges.length === 0) return;
-    await this.#checkTable();
+    await watched.attachments.refresh();
     const views = watched.pods.list().flatMap((pod) => this.#view(pod) ?? []);
     const plan = planPolicies({
       policies: this.#policies.list(),
@@ -198,36 +197,27 @@ export class PolicyEnforcer implements Runnable, Enforcement {
       namespaces: new Map(watched.namespaces.list().map(({ metadata }) => [metadata.name, metadata.labels ?? {}])),
       nodeName: this.#nodeName,
     });
-    const wanted = renderPolicies({
-      plan,
-      podRanges: ranges.map((cidr) => ({ cidr, family: parseCidr(cidr)?.family ?? 'IPv4' })),
-    });
-    const changes = tableChanges(policyTable, this.#applied ?? emptyTable, wanted);
-    const start = this.#applied === undefined ? emptied(policyTable) : '';
-    // After a failure the table's state is unknown.
-    this.#applied = undefined;
-    if (start + changes !== '') await runNft(run, start + changes);
-    this.#applied = wanted;
+    const input = { plan, podRanges: ranges };
+    const isInNft = this.#backend !== 'iptables' && (await this.#tryNft(input));
+    if (!isInNft) await this.#iptables.write(input);
     this.#report(true);
-    if (changes !== '') logger.debug({ policies: plan.policies.size, pods: plan.pods.size }, 'wrote policy rules');
+    const backend = isInNft ? 'nft' : 'iptables';
+    if (backend !== this.#backend) await (isInNft ? this.#removeIptablesRules() : this.#nft.remove());
+    this.#backend = backend;
   }
 
-  /** Another process may have flushed all rules, for example on a restart of the nftables service. */
-  async #checkTable(): Promise<void> {
-    const nowMs = this.#deps.clock.monotonicMs();
-    if (this.#applied === undefined || nowMs < this.#checkedMs + resyncMs) return;
-    this.#checkedMs = nowMs;
-    if (!(await this.#exists())) this.#applied = undefined;
+  /** The kernel may lack a module. Without root, it also rejects a large transaction. */
+  async #tryNft(input: RenderInput): Promise<boolean> {
+    try {
+      await this.#nft.write(input);
+      return true;
+    } catch (err) {
+      this.#deps.logger.info({ cause: errorMessage(err) }, 'enforcing network policies with iptables');
+      return false;
+    }
   }
 
-  async #exists(): Promise<boolean> {
-    return (await this.#deps.run('nft', ['-t', 'list', 'table', ...policyTable.split(' ')], '')).code === 0;
-  }
-
-  async #removeTable(): Promise<void> {
-    if (!(await this.#exists())) return;
-    await runNft(this.#deps.run, `delete table ${policyTable}\n`);
-    this.#applied = undefined;
-    this.#deps.logger.info({}, 'removed the rules of earlier network policies');
+  #removeIptablesRules(): Promise<void> {
+    return this.#iptables.remove(this.#podRanges().map(({ family }) => family));
   }
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { cidrContains, parseCidr } from '../../../api/addresses.ts';
 import { selectorMatches, type Labels } from '../../../api/selectors/label-selector.ts';
-import { ipFamily } from '../../../base/ip-address.ts';
+import { type IpFamily, ipFamily } from '../../../base/ip-address.ts';
 import { hostFeature, testWith } from '../../../base/testing/host-features.ts';
 import type { LabelSelector } from '../../../generated/types/meta-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../generated/types/networking-v1.ts';
@@ -10,6 +10,7 @@ import { emptied, emptyTable, tableChanges } from '../../../iptables/nft-table.t
 import { blockRanges } from '../../../api/address-ranges.ts';
 import { planPolicies, type Direction, type PolicyInput, type PolicyPlan } from './policy-plan.ts';
 import type { PolicyPod, Protocol } from './policy-pod.ts';
+import { renderIptables } from './render-iptables.ts';
 import { policyTable, renderPolicies } from './render.ts';
 
 interface Connection {
@@ -263,6 +264,24 @@ testWith(hostFeature('nftables as root', usable))('the kernel takes every way fr
       expect(nft(...scripts)).toEqual([0, '']);
     }),
     { numRuns: 25 },
+  );
+});
+
+testWith(hostFeature('nftables as root', usable))('iptables takes the rules of every plan', () => {
+  fc.assert(
+    fc.property(policies, fc.constantFrom<IpFamily>('IPv4', 'IPv6'), (rows, family) => {
+      const plan = planPolicies({ policies: rows, pods, namespaces, nodeName: 'w1' });
+      const chains = [...renderIptables({ plan, podRanges }, family)];
+      const declarations = chains.map(([name]) => `:${name} - [0:0]`);
+      const rules = chains.flatMap(([name, lines]) => lines.map((line) => `-A ${name} ${line}`));
+      const input = ['*mangle', ...declarations, ...rules, 'COMMIT\n'].join('\n');
+      const restore = family === 'IPv4' ? 'iptables-restore' : 'ip6tables-restore';
+      expect(spawnSync('unshare', ['-n', restore], { input, encoding: 'utf8' })).toMatchObject({
+        status: 0,
+        stderr: '',
+      });
+    }),
+    { numRuns: 20 },
   );
 });
 

@@ -60,7 +60,7 @@ test('a user without subordinate IDs maps only their own', async () => {
 
 test('lists the features that a kernel with only legacy iptables lacks', async () => {
   const { missing } = await probe(0, /nftables|recent/);
-  expect(missing).toMatchObject([{ feature: 'network policies' }, { feature: 'session affinity' }]);
+  expect(missing).toMatchObject([{ feature: 'session affinity' }]);
   expect(actions).toContain('open the nat table');
 });
 

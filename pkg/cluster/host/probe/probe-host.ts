@@ -141,7 +141,6 @@ async function addRules(probe: ProbeProcess, step: RunStep): Promise<readonly Mi
     addNftablesRule(probe).catch(async (err: unknown) => {
       await openLegacyTables(probe).catch(() => Promise.reject(err));
       find = findLegacyExtension;
-      missing.push({ module: 'nf_tables nft_compat nft_chain_nat', feature: 'network policies' });
     }),
   );
   // This code means that the extension exists, but only in later revisions.
