@@ -1,13 +1,13 @@
 /**
  * Unified diffs as Python's difflib and its ports compute them: the longest common run of lines first, then the parts
- * before and after it.
+ * before and after it. That search is quadratic, so a quicker one takes over in large texts with many changes.
  */
+import { getOrCompute } from '../base/collections/get-or-compute.ts';
+import { spend } from '../base/work.ts';
+import { type LineRanges, type Match, quickMatches } from './quick-line-matches.ts';
 
-interface Match {
-  readonly a: number;
-  readonly b: number;
-  readonly size: number;
-}
+const searchStepsMax = 300_000;
+const stepsPerLine = 3;
 
 /**
  * In texts of this many lines or more, a line that makes up over a hundredth of the text starts no match, as in
@@ -22,6 +22,7 @@ const popularLinesFrom = 200;
 export function unifiedDiff(before: string, after: string, contextLines = 3): string {
   const a = before.split('\n');
   const b = after.split('\n');
+  spend(stepsPerLine * (a.length + b.length));
   const matches = matchingRuns(a, b);
   let text = '';
   for (const hunk of hunksOf(matches, a.length, b.length, contextLines)) text += hunkText(hunk, a, b);
@@ -30,10 +31,20 @@ export function unifiedDiff(before: string, after: string, contextLines = 3): st
 
 function matchingRuns(a: readonly string[], b: readonly string[]): readonly Match[] {
   const places = placesOf(b);
+  const stepsBefore = [0];
+  for (const line of a) stepsBefore.push((stepsBefore.at(-1) ?? 0) + 1 + (places.get(line)?.length ?? 0));
+  let stepsLeft = searchStepsMax;
   const found: Match[] = [];
-  const open: (readonly [number, number, number, number])[] = [[0, a.length, 0, b.length]];
+  const open: LineRanges[] = [[0, a.length, 0, b.length]];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const [aFrom, aTo, bFrom, bTo] = next;
+    const steps = (stepsBefore[aTo] ?? 0) - (stepsBefore[aFrom] ?? 0);
+    if (steps > stepsLeft) {
+      for (const match of quickMatches(a, b, next)) found.push(match);
+      continue;
+    }
+    spend(steps);
+    stepsLeft -= steps;
     const match = longestMatch(a, b, places, next);
     if (match.size === 0) continue;
     found.push(match);
@@ -46,9 +57,7 @@ function matchingRuns(a: readonly string[], b: readonly string[]): readonly Matc
 
 function placesOf(lines: readonly string[]): ReadonlyMap<string, readonly number[]> {
   const places = new Map<string, number[]>();
-  lines.forEach((line, index) => {
-    places.set(line, [...(places.get(line) ?? []), index]);
-  });
+  for (const [index, line] of lines.entries()) getOrCompute(places, line, () => []).push(index);
   if (lines.length >= popularLinesFrom)
     for (const [line, indexes] of places) if (indexes.length > Math.floor(lines.length / 100) + 1) places.delete(line);
   return places;
@@ -58,7 +67,7 @@ function longestMatch(
   a: readonly string[],
   b: readonly string[],
   places: ReadonlyMap<string, readonly number[]>,
-  [aFrom, aTo, bFrom, bTo]: readonly [number, number, number, number],
+  [aFrom, aTo, bFrom, bTo]: LineRanges,
 ): Match {
   let best = { a: aFrom, b: bFrom, size: 0 };
   let lengths = new Map<number, number>();

@@ -5,12 +5,15 @@
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
+import { spend } from '../base/work.ts';
 import type { FieldRow } from '../generated/schema-types.ts';
 import { rowsIn } from '../generated/versioned-schema.ts';
 import { jsonPlanOf } from './decode/json-plan.ts';
 import { unifiedDiff } from './line-diff.ts';
 import { sortedKeys } from './text.ts';
 import { sameMeaning } from './same-meaning.ts';
+
+const stepsPerField = 4;
 
 /** Returns the unified diff of two specs of one type; empty when they print the same. */
 export function structDiff(typeName: string, before: unknown, after: unknown): string {
@@ -102,7 +105,9 @@ function fieldsOf(typeName: string): readonly FieldRow[] {
 
 function displayStruct(typeName: string, value: JsonObject): JsonObject {
   if (typeName === podSpec) return displayPodSpec(value);
-  return Object.fromEntries(fieldsOf(typeName).map((row) => [nameOf(row.name), displayField(row, value[row.name])]));
+  const rows = fieldsOf(typeName);
+  spend(stepsPerField * rows.length);
+  return Object.fromEntries(rows.map((row) => [nameOf(row.name), displayField(row, value[row.name])]));
 }
 
 function displayPodSpec(spec: JsonObject): JsonObject {
