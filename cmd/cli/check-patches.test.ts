@@ -8,10 +8,7 @@ test('patches apply to a kubeadm cluster without a warning', () => {
   expect(patchedFields({ kubeadmPatches }, kind)).toMatchObject({ maxPods: 50 });
 });
 
-test('a quick cluster warns about patches if it has any', () => {
+test('a quick cluster rejects patches', () => {
   expect(checkKubeadmPatches({ quick: true })).toEqual([]);
-  expect(checkKubeadmPatches({ quick: true, kubeadmPatches })).toEqual([
-    expect.stringContaining('does not use kubeadm'),
-  ]);
-  expect(patchedFields({ quick: true, kubeadmPatches }, kind)).toEqual({});
+  expect(() => checkKubeadmPatches({ quick: true, kubeadmPatches })).toThrow('does not use kubeadm');
 });

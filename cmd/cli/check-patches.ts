@@ -15,8 +15,12 @@ export function patchedFields({ kubeadmPatches = [], quick }: ClusterSpec, kind:
 
 /** Reads the patched configuration as kubeadm would, and returns warnings. */
 export function checkKubeadmPatches({ kubeadmPatches = [], quick }: ClusterSpec): readonly string[] {
-  if (quick === true && kubeadmPatches.length > 0)
-    return ['a quick cluster does not use kubeadm, so only the flags of kubeadmConfigPatches apply'];
+  if (quick === true && kubeadmPatches.length > 0) {
+    const problem = 'a quick cluster does not use kubeadm, so it supports only flags and volumes';
+    throw new OptionError(
+      `kubeadmConfigPatches: ${problem}; remove the other fields and apiServerAddress, or omit --quick`,
+    );
+  }
   const empty = kubeadmKinds.map((kind) => ({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind }));
   for (const node of new Set(kubeadmPatches.map((patch) => patch.node))) {
     const documents = withKubeadmPatches(empty, node, kubeadmPatches);

@@ -90,7 +90,8 @@ async function creating(
 /** Merges the flags into the config file, and checks the result. */
 export function readRequest(line: CommandLine, session: Session): Promise<ClusterConfig> {
   const [file, from] = [line.text('config'), pathFlag(line, 'from')];
-  const config = file === undefined ? undefined : readConfigFile(file, { hasSnapshot: from !== undefined });
+  const options = { hasSnapshot: from !== undefined, hasVersion: line.text('kubernetes-version') !== undefined };
+  const config = file === undefined ? undefined : readConfigFile(file, options);
   const spec = specOfFlags(line, process.cwd(), config?.spec);
   const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;
   return checkRequest({ warnings: [], ...config, spec, from: from ?? config?.from, kubeconfig }, session);

@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { kubernetesVersions } from '../../base/kubernetes-version.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
 import { parseConfig } from './config-file.ts';
@@ -13,43 +12,83 @@ const patches = (...texts: string[]): string => `kubeadmConfigPatches: ${JSON.st
 const registry = (text: string, plugin = 'io.containerd.grpc.v1.cri'): string =>
   `containerdConfigPatches: ${JSON.stringify([`[plugins."${plugin}".registry]\n${text}`])}`;
 
+const jsonPatch = (operation: string): string =>
+  `kubeadmConfigPatchesJSON6902: [{kind: ClusterConfiguration, patch: "[${operation}]"}]`;
+const mountAt = (containerPath: string, fields = ''): string =>
+  `nodes: [{extraMounts: [{hostPath: ., containerPath: ${containerPath}, ${fields}}]}]`;
+
 test.each([
-  ['networking: {dnsSearch: [a]}', 'networking.dnsSearch is ignored'],
-  ['containerdConfigPatchesJSON6902: [a]', 'containerdConfigPatchesJSON6902 is ignored'],
-  ['containerdConfigPatches: ["[debug]\\nlevel = \'info\'"]', '[0].debug is ignored: only the registry settings'],
-  [registry('config_path = "/other"'), 'config_path is ignored'],
+  ['networking: {dnsSearch: [a]}', 'networking.dnsSearch is not supported'],
+  ['containerdConfigPatchesJSON6902: [a]', 'containerdConfigPatchesJSON6902 is not supported'],
+  ['containerdConfigPatches: ["[debug]\\nlevel = \'info\'"]', '[0].debug is not supported: only the registry settings'],
+  [registry('config_path = "/other"'), 'config_path is not supported'],
+  [registry('mirrors."*".endpoint = ["https://a.example"]'), 'a mirror needs the name of its registry'],
   [registry('configs."a.example".tls.insecure_skip_verify = true'), 'with --ca'],
   [registry('configs."a.example".auth.password = "secret"'), 'docker login a.example'],
-  [patches('{kind: ClusterConfiguration, imageRepository: a}'), '[0].imageRepository is ignored'],
-  [patches('{kind: ClusterConfiguration, etcd: {local: {dataDir: /tmp/etcd}}}'), 'etcd.local.dataDir is ignored'],
-  [patches('{kind: KubeletConfiguration, cgroupDriver: systemd}'), '[0].cgroupDriver is ignored'],
+  [patches('{kind: ClusterConfiguration, kubernetesVersion: v1.30.0}'), "the tag of the nodes' image selects"],
+  [patches('{kind: ClusterConfiguration, etcd: {local: {dataDir: /tmp/etcd}}}'), 'etcd.local.dataDir is not supported'],
+  [patches('{kind: KubeletConfiguration, resolvConf: /other}'), '[0].resolvConf is not supported'],
   [patches('{kind: InitConfiguration, skipPhases: [certs]}'), 'only add-ons can be skipped'],
+  [jsonPatch('{op: remove, path: /apiServer/certSANs}'), '"remove" at "/apiServer/certSANs" is not supported'],
+  [jsonPatch('{op: replace, path: /apiServer/certSANs/0, value: a}'), 'can only add values, and replace fields'],
+  [jsonPatch('{op: add, path: /no/parent, value: a}'), 'kubeadmConfigPatchesJSON6902[0]: '],
+  ['nodes: [{extraPortMappings: [{containerPort: 80, protocol: SCTP}]}]', 'SCTP is not forwarded'],
+  ['nodes: [{gpus: all}]', 'nodes have no GPUs'],
+  [mountAt('/a', 'propagation: Bidirectional'), 'propagation is not supported'],
+  [mountAt('/var/lib/etcd'), 'a mount at /var/lib/etcd is not supported'],
+  [mountAt('/var/log/'), 'a mount at /var/log/ is not supported'],
+  ['nodes: [{image: "kindest/node:v1.36.0"}, {role: worker, image: "kindest/node:v1.37.0"}]', 'one Kubernetes version'],
+])('%s cannot be applied, and is rejected', (text, message) => {
+  expect(() => kind(text)).toThrow(message);
+});
+
+test.each([
   [patches('{maxPods: 9}'), 'it names no kind'],
   [patches('{apiVersion: kubeadm.k8s.io/v1beta2, kind: InitConfiguration}'), 'its API version is not'],
   [patches('{kind: KubeSchedulerConfiguration}'), 'kubeadm has no KubeSchedulerConfiguration'],
   [`nodes: [{}, {role: worker, ${patches('{kind: KubeletConfiguration, maxPods: 9}')}}]`, 'this node does not use'],
-  ['kubeadmConfigPatchesJSON6902: [{kind: ClusterConfiguration, patch: "[{op: remove, path: /a}]"}]', 'only additions'],
-  ['nodes: [{extraPortMappings: [{containerPort: 80, protocol: SCTP}]}]', 'SCTP is not forwarded'],
-  ['nodes: [{extraMounts: [{hostPath: ., containerPath: /a, selinuxRelabel: true}]}]', 'selinuxRelabel is ignored'],
-  ['nodes: [{extraMounts: [{hostPath: ., containerPath: /a, propagation: Bidirectional}]}]', 'propagation is ignored'],
-  ['nodes: [{image: "kindest/node:v1.36.0"}, {role: worker, image: "kindest/node:v1.37.0"}]', 'one Kubernetes version'],
+  [patches('{kind: ClusterConfiguration, imageRepository: a}'), '[0].imageRepository is not needed'],
+  [mountAt('/a', 'selinuxRelabel: true'), 'selinuxRelabel is not needed'],
 ])('%s has one warning', (text, warning) => {
   expect(kind(text).warnings).toEqual([expect.stringContaining(warning)]);
 });
 
+test("a patch may repeat kind's own values", () => {
+  const { spec, warnings } = kind(patches('{kind: KubeletConfiguration, cgroupDriver: systemd, cgroupRoot: /kubelet}'));
+  expect(spec.kubeadmPatches).toBeUndefined();
+  expect(warnings).toEqual([]);
+});
+
+test('a JSON patch replaces a field', () => {
+  const { spec } = kind(jsonPatch('{op: replace, path: /networking/serviceSubnet, value: 10.2.0.0/16}'));
+  expect(spec.serviceCidr).toBe('10.2.0.0/16');
+});
+
+const digestOf135 = 'sha256:452d707d4862f52530247495d180205e029056831160e22870e37e3f6c1ac31f';
+
 test.each([
-  ['kindest/node:v1.36.9@sha256:00', '1.36', 0],
-  ['docker.io/kindest/node:v1.37.0', '1.37', 0],
-  ['kindest/node:v1.9.1', kubernetesVersions[0], 1],
-  ['kindest/node:v1.99.0', kubernetesVersions.at(-1), 1],
-  ['localhost:5001/my-node:v1.37.0-gpu', '1.37', 1],
-  ['kindest/node@sha256:452d707d4862f52530247495d180205e029056831160e22870e37e3f6c1ac31f', '1.35', 0],
-  ['kindest/node@sha256:6110314339b3b44d10da7d27881849a87e092124afab5956f2e10ecdb463b025', kubernetesVersions[0], 1],
-  ['kindest/node@sha256:00', undefined, 1],
-  ['kindest/node:latest', undefined, 1],
-])('the image %s selects Kubernetes %s, in a file or with --image', (image, version, warningCount) => {
-  for (const { spec, warnings } of [kind(`nodes: [{image: "${image}"}]`), kind('nodes: [{image: other}]', image)])
-    expect([spec.kubernetesVersion, warnings.length]).toEqual([version, warningCount]);
+  ['kindest/node:v1.36.9@sha256:00', '1.36'],
+  ['mirror.example/kindest/node:v1.37.0', '1.37'],
+  [`kindest/node@${digestOf135}`, '1.35'],
+])('the image %s selects Kubernetes %s, in a file or with --image', (image, version) => {
+  expect(kind(`nodes: [{image: "${image}"}]`).spec.kubernetesVersion).toBe(version);
+  expect(kind('nodes: [{image: other}]', image).spec.kubernetesVersion).toBe(version);
+});
+
+test.each([
+  ['kindest/node:v1.30.0', 'unsupported Kubernetes version "1.30"; use 1.34'],
+  ['kindest/node:v1.99.0', 'unsupported Kubernetes version "1.99"'],
+  ['localhost:5001/my-node:v1.37.0-gpu', 'to select a version, use kindest/node:v1.37.0'],
+  ['kindest/node@sha256:00', 'names no supported Kubernetes version'],
+  ['kindest/node:latest', 'names no supported Kubernetes version'],
+])('the image %s is rejected, in a file or with --image', (image, message) => {
+  expect(() => kind(`nodes: [{}, {role: worker, image: "${image}"}]`)).toThrow(message);
+  expect(() => kind('', image)).toThrow(message);
+});
+
+test('--kubernetes-version replaces the images of a file', () => {
+  const text = 'apiVersion: kind.x-k8s.io/v1alpha4\nnodes: [{image: "kindest/node:v1.30.0"}]';
+  expect(parseConfig(text, '/', '/', { hasVersion: true }).spec.kubernetesVersion).toBeUndefined();
 });
 
 test.each(['io.containerd.grpc.v1.cri', 'io.containerd.cri.v1.images'])('the mirrors of %s carry over', (plugin) => {
@@ -59,12 +98,6 @@ mirrors."docker.io".endpoint = ["https://a.example", "http://proxy:5000"]
 configs."localhost:5001".tls.insecure_skip_verify = true`;
   const mirrors = ['https://a.example', 'http://proxy:5000'].map((url) => ({ registry: 'docker.io', url }));
   expect(kind(registry(text, plugin))).toMatchObject({ spec: { mirrors }, warnings: [] });
-});
-
-test("a mount of a node's own data is ignored with a warning", () => {
-  const { spec, warnings } = kind('nodes: [{extraMounts: [{hostPath: /tmp, containerPath: /var/lib/containerd}]}]');
-  expect(spec.mounts).toBeUndefined();
-  expect(warnings).toEqual([expect.stringContaining('containerPath is ignored: nodes keep /var/lib/containerd')]);
 });
 
 test('an error in a containerd patch does not quote it', () => {

@@ -1,13 +1,8 @@
-/** Translates kind's v1alpha4 configuration, as `kind-file.ts` has decoded it. An unsupported field is a warning. */
+/** Translates kind's v1alpha4 configuration, as `kind-file.ts` has decoded it. An unsupported field is an error. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { JsonValue } from '../../base/json.ts';
-import {
-  kubernetesVersions,
-  minorOf,
-  oldestKubernetesVersion,
-  type KubernetesVersion,
-} from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isIpv6, parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
@@ -16,10 +11,9 @@ import { type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
 import { applyContainerdPatches } from './kind-registries.ts';
-import { Translation, type KindNode } from './kind-translation.ts';
-import { withoutObsoleteGates } from './obsolete-gates.ts';
+import { reject, Translation, unsupported, type KindNode } from './kind-translation.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
-import { imageMinorVersion } from './kind-image-version.ts';
+import { versionOfImage } from './kind-image-version.ts';
 
 /** Like Docker, Coxswain creates a missing directory. It does not create what looks like a file, or is the system's. */
 const isNewDirectory = (file: string): boolean =>
@@ -28,14 +22,15 @@ const isNewDirectory = (file: string): boolean =>
 /** kind files move these out of a node's container, for speed or to keep them. Coxswain's nodes manage them. */
 const dataDirectories = ['/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/log'];
 
-function mountOf(mount: Fields, directory: string, result: Translation): HostMount | undefined {
-  result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels');
+function mountOf(mount: Fields, directory: string, result: Translation): HostMount {
+  if (mount.boolean('selinuxRelabel') === true) {
+    result.warnings.push(`${mount.pathOf('selinuxRelabel')} is not needed: SELinux does not confine the nodes`);
+  }
   mount.parsed('propagation', (text) => choiceOf(text, ['None', 'HostToContainer', 'Bidirectional']));
-  result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
+  reject(mount, 'propagation', 'mounts do not propagate between the host and the nodes', 'None');
   const [given, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
   if (dataDirectories.includes(nodePathOf(nodePath))) {
-    result.ignore(mount, 'containerPath', `nodes keep ${nodePath} in the cluster's state directory`);
-    return undefined;
+    throw unsupported(`a mount at ${nodePath}`, "nodes keep that directory in the cluster's state directory");
   }
   const [hostPath, readOnly] = [hostPathOf(given, directory), mount.boolean('readOnly') ?? false];
   if (!isNewDirectory(hostPath)) return hostMount({ hostPath: given, nodePath, readOnly }, directory);
@@ -47,7 +42,7 @@ function applyMounts(nodes: readonly KindNode[], directory: string, result: Tran
   const ofNodes = nodes.flatMap(({ name, fields }) => {
     const listed = fields.list('extraMounts', (item, source) => [new Fields(item, 'any', source), source] as const);
     const mounts = (listed ?? []).map(([mount, source]) => withSource(source, () => mountOf(mount, directory, result)));
-    return mounts.flatMap((mount) => (mount === undefined ? [] : [{ node: name, mount }]));
+    return mounts.map((mount) => ({ node: name, mount }));
   });
   for (const row of ofNodes) {
     const same = ofNodes.filter(({ mount }) => JSON.stringify(mount) === JSON.stringify(row.mount));
@@ -59,12 +54,11 @@ function applyMounts(nodes: readonly KindNode[], directory: string, result: Tran
 
 function applyNode(node: KindNode, result: Translation): void {
   const { fields, name } = node;
-  result.ignore(fields, 'gpus', 'nodes have no GPUs');
+  reject(fields, 'gpus', 'nodes have no GPUs');
   fields.list('extraPortMappings', (item, source) => {
     const port = new Fields(item, 'any', source);
     const protocol = port.string('protocol');
-    if (protocol?.toUpperCase() === 'SCTP')
-      return void result.warnings.push(`${source} is ignored: SCTP is not forwarded`);
+    if (protocol?.toUpperCase() === 'SCTP') throw unsupported(source, 'SCTP is not forwarded');
     // For kind, 0 and -1 mean any free port.
     const hostPort = Math.max(port.number('hostPort') ?? 0, 0);
     const containerPort = port.number('containerPort') ?? 0;
@@ -79,23 +73,24 @@ function applyNode(node: KindNode, result: Translation): void {
   applyKubeadmPatches(fields, [node], result);
 }
 
-/** Translates `ipFamily`, `podSubnet` and `serviceSubnet` of a kind file's `networking`, and adds to `warnings`. */
-function kindRanges(networking: Fields, warnings: string[]): ClusterSpec {
+/** Translates `ipFamily`, `podSubnet` and `serviceSubnet` of a kind file's `networking`. */
+function kindRanges(networking: Fields): ClusterSpec {
   const family = networking.parsed('ipFamily', (text) => choiceOf(text || 'ipv4', ['ipv4', 'ipv6', 'dual'])) ?? 'ipv4';
-  if (family === 'ipv6')
-    warnings.push(
-      `${networking.pathOf('ipFamily')}: IPv6-only clusters are not supported; the cluster is dual-stack, and IPv4 is its primary family`,
-    );
+  if (family === 'ipv6') {
+    throw new OptionError(`${networking.pathOf('ipFamily')}: IPv6-only clusters are not supported; use "dual"`);
+  }
   const rangesIn = (name: string, fallback: string): string | undefined => {
     const [source, text] = [networking.pathOf(name), networking.string(name)];
     if (text === undefined || text === '') return undefined;
     const given = text.split(',');
     const [ipv4, ipv6] = [given.filter((cidr) => !isIpv6(cidr)), given.filter(isIpv6)];
-    if (family === 'ipv4' && ipv6.length > 0)
-      warnings.push(`the IPv6 range of ${source} is ignored: ${networking.pathOf('ipFamily')} is not "dual"`);
-    if (family === 'dual' && ipv4.length > 0 && isIpv6(given[0] ?? ''))
-      warnings.push(`the order of ${source} is ignored: IPv4 is always the primary family`);
-    const list = [...(ipv4.length > 0 ? ipv4 : [fallback]), ...(family === 'ipv4' ? [] : ipv6)];
+    if (family === 'ipv4' && ipv6.length > 0) {
+      throw new OptionError(`${source}: an IPv6 range needs ${networking.pathOf('ipFamily')} to be "dual"`);
+    }
+    if (ipv4.length > 0 && isIpv6(given[0] ?? '')) {
+      throw new OptionError(`${source}: IPv6 cannot be the primary family; put the IPv4 range first`);
+    }
+    const list = [...(ipv4.length > 0 ? ipv4 : [fallback]), ...ipv6];
     return withSource(source, () => parseRangeList(list.join()));
   };
   const defaults = rangesOf({});
@@ -107,13 +102,13 @@ function kindRanges(networking: Fields, warnings: string[]): ClusterSpec {
 }
 
 function networkingOf(fields: Fields, result: Translation): ClusterSpec {
-  result.ignore(fields, 'dnsSearch', 'the DNS search domains of nodes cannot be set');
+  reject(fields, 'dnsSearch', 'the DNS search domains of nodes cannot be set');
   const mode = fields.parsed('kubeProxyMode', (text) => choiceOf(text, ['iptables', 'ipvs', 'nftables', 'none']));
   if (mode === 'ipvs' || mode === 'nftables')
     result.extraArgs.push({ component: 'kube-proxy', name: 'proxy-mode', value: mode });
   if (fields.boolean('disableDefaultCNI') === true) result.disable.push('node-network');
   if (mode === 'none') result.disable.push('kube-proxy');
-  return { apiPort: apiPortOf(fields, result), ...kindRanges(fields, result.warnings) };
+  return { apiPort: apiPortOf(fields, result), ...kindRanges(fields) };
 }
 
 /** An address other than 127.0.0.1 gets a port mapping, and a place in the certificate. See named/context-server.ts. */
@@ -145,30 +140,12 @@ function nodesOf(cluster: Fields): readonly KindNode[] {
   return [...controls, ...workers].map((fields, index) => ({ name: specs[index]?.name ?? '', fields }));
 }
 
-/** Returns the supported version that is closest to that of a node image, such as kindest/node:v1.37.0. */
-function versionOfImage(image: string, source: string, result: Translation): KubernetesVersion | undefined {
-  const minor = imageMinorVersion(image);
-  const distance = (version: string): number => Math.abs(Number(version.split('.')[1]) - Number(minor));
-  const [closest] = minor === undefined ? [] : kubernetesVersions.toSorted((a, b) => distance(a) - distance(b));
-  if (closest === undefined)
-    result.warnings.push(
-      `${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version; ` +
-        `to select one, use a tag such as kindest/node:v${oldestKubernetesVersion}.0, which a digest may follow`,
-    );
-  else if (distance(closest) > 0)
-    result.warnings.push(`${source}: Kubernetes 1.${minor} is not supported, so the cluster runs ${closest}`);
-  else if (!/(^|\/)kindest\/node[:@]/.test(image))
-    result.warnings.push(`${source} only selects Kubernetes ${closest}: nodes do not run from that image`);
-  result.isForOlderVersion = Number(minor) < minorOf(oldestKubernetesVersion);
-  return closest;
-}
-
-function versionOfNodes(nodes: readonly KindNode[], result: Translation): KubernetesVersion | undefined {
-  const first = nodes.map(({ fields }) => fields).find((fields) => fields.string('image'));
-  const image = first?.string('image');
-  if (first === undefined || image === undefined) return undefined;
-  for (const { fields } of nodes) result.ignore(fields, 'image', 'all nodes run one Kubernetes version', image);
-  return versionOfImage(image, first.pathOf('image'), result);
+function versionOfNodes(nodes: readonly KindNode[]): KubernetesVersion | undefined {
+  const versions = new Set(nodes.flatMap(({ fields }) => fields.parsed('image', versionOfImage) ?? []));
+  if (versions.size > 1) {
+    throw new OptionError(`nodes: all must run one Kubernetes version, not ${[...versions].join(' and ')}`);
+  }
+  return [...versions][0];
 }
 
 /** A kind file always implies a node, so a single one says nothing about those of a snapshot. */
@@ -180,8 +157,18 @@ function besideSnapshot(spec: ClusterSpec): ClusterSpec {
 export interface KindOptions {
   /** Whether the command has --from. */
   readonly hasSnapshot?: boolean;
+  /** Whether the command has --kubernetes-version, which replaces the images of the nodes too. */
+  readonly hasVersion?: boolean;
   /** kind's --image, which replaces the images of the nodes. */
   readonly image?: string | undefined;
+}
+
+function requestedVersion(
+  nodes: readonly KindNode[],
+  { image, hasVersion }: KindOptions,
+): KubernetesVersion | undefined {
+  if (hasVersion === true) return undefined;
+  return image ? withSource('--image', () => versionOfImage(image)) : versionOfNodes(nodes);
 }
 
 const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length === 0 ? undefined : list);
@@ -197,12 +184,12 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   if (value !== '') result.extraArgs.push({ component: 'kube-apiserver', name: 'runtime-config', value });
   applyContainerdPatches(cluster, result);
   applyKubeadmPatches(cluster, nodes, result);
-  const { image, hasSnapshot = false } = options;
-  const kubernetesVersion = image ? versionOfImage(image, '--image', result) : versionOfNodes(nodes, result);
+  const { hasSnapshot = false } = options;
+  const kubernetesVersion = requestedVersion(nodes, options);
   for (const node of nodes) applyNode(node, result);
   applyMounts(nodes, directory, result);
   const workers = nodes.filter(({ name }) => name.startsWith('w')).length;
-  const requested: ClusterSpec = {
+  const spec: ClusterSpec = {
     ...networking,
     ...result.ranges,
     kubernetesVersion,
@@ -217,7 +204,6 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
     mounts: unlessEmpty(result.mounts),
     mirrors: unlessEmpty(result.mirrors),
   };
-  const spec = result.isForOlderVersion ? withoutObsoleteGates(requested, result.warnings) : requested;
   return {
     name: cluster.string('name'),
     spec: hasSnapshot ? besideSnapshot(spec) : spec,

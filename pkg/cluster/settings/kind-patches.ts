@@ -7,13 +7,13 @@ import { checkDns1123Label } from '../../api/names.ts';
 import { applyJsonPatch } from '../../api/patch/json-patch.ts';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ComponentName, ComponentVolume } from '../config/component-settings.ts';
 import { parseRangeList } from '../config/address-ranges.ts';
 import { Fields } from './config-fields.ts';
 import { patchDocuments } from './kind-file.ts';
-import type { KindNode, Translation } from './kind-translation.ts';
+import { reject, rejectOthers, unsupported, type KindNode, type Translation } from './kind-translation.ts';
 import { choiceOf } from './spec-values.ts';
 
 /** Says what to do with each field: merge it, translate it with a function, or look at the fields inside it. */
@@ -24,13 +24,13 @@ interface Rules {
 const setByCoxswain = 'Coxswain determines this field';
 
 /** Applies the rules, and returns the fields to merge. */
-function applyRules(patch: Fields, rules: Rules, result: Translation): JsonObject {
-  result.ignoreOthers(patch, Object.keys(rules), setByCoxswain);
+function applyRules(patch: Fields, rules: Rules): JsonObject {
+  rejectOthers(patch, Object.keys(rules), setByCoxswain);
   const entries = patch.names.flatMap((field): (readonly [string, JsonValue])[] => {
     const rule = Object.hasOwn(rules, field) ? rules[field] : undefined;
     if (typeof rule === 'function') rule(patch, field);
     if (rule === 'merge') return [[field, patch.value(field) ?? null]];
-    const inner = typeof rule === 'object' ? applyRules(patch.mapping(field), rule, result) : {};
+    const inner = typeof rule === 'object' ? applyRules(patch.mapping(field), rule) : {};
     return Object.keys(inner).length === 0 ? [] : [[field, inner]];
   });
   return Object.fromEntries(entries);
@@ -69,6 +69,11 @@ function volumeOf(component: ComponentName, item: JsonValue, source: string): Co
 }
 
 const skip = (): void => undefined;
+/** The rule for a field that Coxswain sets. A patch may only repeat kind's value, or ask for Coxswain's. */
+const onlyAs =
+  (...values: readonly JsonValue[]) =>
+  (parent: Fields, field: string): void =>
+    reject(parent, field, setByCoxswain, ...values);
 const heading: Rules = { apiVersion: skip, kind: skip, metadata: skip };
 
 function clusterRules(result: Translation): Rules {
@@ -99,6 +104,9 @@ function clusterRules(result: Translation): Rules {
     networking: { dnsDomain: 'merge', podSubnet: range('podNetworkCidr'), serviceSubnet: range('serviceCidr') },
     dns: addOn('coredns'),
     proxy: addOn('kube-proxy'),
+    imageRepository: (parent, field) =>
+      result.warnings.push(`${parent.pathOf(field)} is not needed: the nodes have the images of the control plane`),
+    kubernetesVersion: (parent, field) => reject(parent, field, "the tag of the nodes' image selects the version"),
     clusterName: 'merge',
     encryptionAlgorithm: 'merge',
     certificateValidityPeriod: 'merge',
@@ -108,17 +116,17 @@ function clusterRules(result: Translation): Rules {
 
 function nodeRules({ name: node }: KindNode, result: Translation): Rules {
   const skipPhases = (parent: Fields, field: string): void =>
-    void parent.strings(field, (phase, source) =>
-      /^addon\/(coredns|kube-proxy)$/.test(phase)
-        ? result.disable.push(phase.replace('addon/', ''))
-        : phase === 'preflight' || result.warnings.push(`${source} is ignored: only add-ons can be skipped`),
-    );
+    void parent.strings(field, (phase, source) => {
+      if (/^addon\/(coredns|kube-proxy)$/.test(phase)) result.disable.push(phase.replace('addon/', ''));
+      else if (phase !== 'preflight') throw unsupported(source, 'only add-ons can be skipped');
+    });
   const kubeletExtraArgs = (parent: Fields, field: string): void =>
     void result.extraArgs.push(
       ...argsOfField(parent, field).map((arg) => ({ component: 'kubelet' as const, node, ...arg })),
     );
+  const criSocket = onlyAs('unix:///run/containerd/containerd.sock', '/run/containerd/containerd.sock');
   return {
-    nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge' },
+    nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge', criSocket },
     skipPhases,
     timeouts: 'merge',
     patches: 'merge',
@@ -126,13 +134,18 @@ function nodeRules({ name: node }: KindNode, result: Translation): Rules {
 }
 
 /** The fields of the kubelet and of kube-proxy that depend on how the nodes are built. */
-const nodeFields = [
-  ...['cgroupDriver', 'cgroupRoot', 'containerRuntimeEndpoint', 'resolvConf', 'staticPodPath'],
-  ...['clientConnection', 'clusterCIDR'],
-];
+const nodeFields: Rules = {
+  cgroupDriver: onlyAs('systemd', 'cgroupfs'),
+  cgroupRoot: onlyAs('/kubelet'),
+  containerRuntimeEndpoint: onlyAs('unix:///run/containerd/containerd.sock'),
+  resolvConf: onlyAs(),
+  staticPodPath: onlyAs('/etc/kubernetes/manifests'),
+  clientConnection: onlyAs(),
+  clusterCIDR: onlyAs(),
+};
 
 function componentRules(patch: Fields): Rules {
-  return Object.fromEntries(patch.names.filter((name) => !nodeFields.includes(name)).map((name) => [name, 'merge']));
+  return { ...Object.fromEntries(patch.names.map((name) => [name, 'merge'])), ...nodeFields };
 }
 
 /** `nodes` are those that the patch is for. As in kind, the first control-plane node has the cluster's configuration. */
@@ -149,7 +162,7 @@ function applyPatch(patch: Fields, source: string, nodes: readonly KindNode[], r
       : kind === 'ClusterConfiguration'
         ? clusterRules(result)
         : componentRules(patch);
-    const fields = applyRules(patch, { ...own, ...heading }, result);
+    const fields = applyRules(patch, { ...own, ...heading });
     if (Object.keys(fields).length > 0) result.kubeadmPatches.push({ kind, node: node.name, fields });
   }
 }
@@ -162,10 +175,23 @@ function readPatch<T>(source: string, read: () => T): T {
   }
 }
 
+/** kind's documents have fields that ours lack, so a replacement of a field is an addition. Nothing can be removed. */
+function asAddition(operation: JsonValue, source: string): JsonValue {
+  if (!isJsonObject(operation) || operation['op'] === 'add') return operation;
+  const { op, path: pointer } = operation;
+  if (op === 'replace' && typeof pointer === 'string' && !/\/(\d+|-)$/.test(pointer))
+    return { ...operation, op: 'add' };
+  const target = `${JSON.stringify(op)} at ${JSON.stringify(pointer)}`;
+  throw unsupported(`${source}: ${target}`, 'a JSON patch can only add values, and replace fields');
+}
+
 /** Returns the merge patch that has the effect of a JSON patch on the lists and mappings that kind's documents have. */
-function mergePatchOf(entry: Fields, source: string, result: Translation): Fields | undefined {
+function mergePatchOf(entry: Fields, source: string): Fields {
   const kind = entry.required('kind');
-  const operations = readPatch(source, () => readYaml(entry.string('patch') ?? '') ?? []);
+  const listed = readPatch(source, () => readYaml(entry.string('patch') ?? '') ?? []);
+  const operations = Array.isArray(listed)
+    ? listed.map((operation: JsonValue) => asAddition(operation, source))
+    : listed;
   const extraArgs = (): JsonValue => (entry.string('version') === 'v1beta4' ? [] : {});
   const pod = (): JsonObject => ({ extraArgs: extraArgs(), extraVolumes: [] });
   const documents: Readonly<Record<string, JsonObject>> = {
@@ -178,17 +204,12 @@ function mergePatchOf(entry: Fields, source: string, result: Translation): Field
     InitConfiguration: { nodeRegistration: { kubeletExtraArgs: extraArgs() } },
     JoinConfiguration: { nodeRegistration: { kubeletExtraArgs: extraArgs() } },
   };
-  try {
-    const patched = applyJsonPatch({ kind, ...documents[kind] }, operations);
-    const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0;
-    const text = JSON.stringify(patched, (name, value: unknown) =>
-      name === 'certSANs' && isEmptyList(value) ? undefined : value,
-    );
-    return new Fields(JSON.parse(text) as JsonValue, 'any', source);
-  } catch (err) {
-    result.warnings.push(`${source} is ignored, because only additions can be translated: ${errorMessage(err)}`);
-    return undefined;
-  }
+  const patched = readPatch(source, () => applyJsonPatch({ kind, ...documents[kind] }, operations));
+  const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0;
+  const text = JSON.stringify(patched, (name, value: unknown) =>
+    name === 'certSANs' && isEmptyList(value) ? undefined : value,
+  );
+  return new Fields(JSON.parse(text) as JsonValue, 'any', source);
 }
 
 /** The document that a patch is for. */
@@ -197,7 +218,7 @@ interface Target {
   readonly kind: string;
   /** Empty for any version. */
   readonly apiVersion: string;
-  readonly patch: () => Fields | undefined;
+  readonly patch: () => Fields;
 }
 
 const formerKubeadm = 'kubeadm.k8s.io/v1beta3';
@@ -227,17 +248,17 @@ function mergeTargets(text: string, entry: string): readonly Target[] {
   });
 }
 
-function jsonTarget(item: JsonValue, source: string, result: Translation): Target {
+function jsonTarget(item: JsonValue, source: string): Target {
   const entry = new Fields(item, 'any', source);
   const apiVersion = ['group', 'version'].flatMap((field) => entry.string(field) ?? []).join('/');
-  return { source, kind: entry.scalar('kind'), apiVersion, patch: () => mergePatchOf(entry, source, result) };
+  return { source, kind: entry.scalar('kind'), apiVersion, patch: () => mergePatchOf(entry, source) };
 }
 
 /** Applies the patches of the whole cluster, or those of one node. */
 export function applyKubeadmPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
   const texts = parent.strings('kubeadmConfigPatches', (...row) => row) ?? [];
   const merges = texts.flatMap(([text, source]) => mergeTargets(text, source));
-  const edits = parent.list('kubeadmConfigPatchesJSON6902', (item, source) => jsonTarget(item, source, result)) ?? [];
+  const edits = parent.list('kubeadmConfigPatchesJSON6902', jsonTarget) ?? [];
   for (const targets of [merges, edits]) {
     // kind applies only the patches of the API version that it uses, so some files have each patch twice.
     const current = targets.filter(({ apiVersion }) => apiVersion === currentKubeadm).map(({ kind }) => kind);
@@ -245,9 +266,8 @@ export function applyKubeadmPatches(parent: Fields, nodes: readonly KindNode[], 
       const { source, kind, apiVersion } = target;
       if (apiVersion === formerKubeadm && current.includes(kind)) continue;
       const reason = mismatchOf(target);
-      if (reason !== undefined) result.warnings.push(`${source} is ignored, as in kind: ${reason}`);
-      const patch = reason === undefined ? target.patch() : undefined;
-      if (patch !== undefined) applyPatch(patch, source, nodes, result);
+      if (reason === undefined) applyPatch(target.patch(), source, nodes, result);
+      else result.warnings.push(`${source} is ignored, as in kind: ${reason}`);
     }
   }
 }

@@ -8,25 +8,23 @@ function read(networking: string): readonly string[] {
   return [pods.join(), services.join(), ...warnings];
 }
 
-const warning = (text: string): unknown => expect.stringContaining(text);
-
 test.each([
   ['podSubnet: 192.168.0.0/16, serviceSubnet: 10.0.0.1/16', ['192.168.0.0/16', '10.0.0.0/16']],
   ['ipFamily: dual', ['172.16.0.0/16,fd00:10:244::/56', '10.96.0.0/12,fd00:10:96::/112']],
   ['ipFamily: dual, serviceSubnet: "10.1.0.0/16,fd01::/108"', [expect.anything(), '10.1.0.0/16,fd01::/108']],
-  [
-    'ipFamily: dual, podSubnet: "fd01::/56,10.1.0.0/16"',
-    ['10.1.0.0/16,fd01::/56', expect.anything(), warning('order')],
-  ],
-  ['podSubnet: "10.1.0.0/16,fd01::/56"', ['10.1.0.0/16', '10.96.0.0/12', warning('is not "dual"')]],
-  ['ipFamily: ipv6, podSubnet: "fd01::/56"', ['172.16.0.0/16,fd01::/56', expect.anything(), warning('IPv6-only')]],
 ])('networking: {%s}', (networking, expected) => {
   expect(read(networking)).toEqual(expected);
 });
 
-test.each(['serviceSubnet: nonsense', 'podSubnet: "10.1.0.0/16,10.2.0.0/16"', 'ipFamily: both'])(
-  'networking: {%s} is rejected',
-  (networking) => expect(() => read(networking)).toThrow(`networking.${networking.split(':')[0]}`),
+test.each([
+  'serviceSubnet: nonsense',
+  'podSubnet: "10.1.0.0/16,10.2.0.0/16"',
+  'ipFamily: both',
+  'ipFamily: ipv6',
+  'podSubnet: "10.1.0.0/16,fd01::/56"',
+  'podSubnet: "fd01::/56,10.1.0.0/16", ipFamily: dual',
+])('networking: {%s} is rejected', (networking) =>
+  expect(() => read(networking)).toThrow(`networking.${networking.split(':')[0]}`),
 );
 
 test('a kubeadm patch overrides a range', () => {

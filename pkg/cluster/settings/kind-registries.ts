@@ -3,7 +3,7 @@ import { parse, TomlError } from 'smol-toml';
 import type { JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { Fields } from './config-fields.ts';
-import type { Translation } from './kind-translation.ts';
+import { reject, rejectOthers, unsupported, type Translation } from './kind-translation.ts';
 import { registryMirror } from './spec-values.ts';
 
 /** The names of the CRI image plugin in containerd 1 and 2. */
@@ -27,36 +27,36 @@ function addMirror(registry: string, url: string, source: string, result: Transl
   const isLocal = /^(localhost|127\.0\.0\.1):\d+$/.test(registry);
   // Nodes pull such images from the host's port, which is where "docker push" has sent them.
   if (isLocal && isContainerName(url)) return;
-  if (registry === '*') result.warnings.push(`${source} is ignored: a mirror needs the name of its registry`);
-  else result.mirrors.push(registryMirror(registry, /^\w+:\/\//.test(url) ? url : `https://${url}`));
+  if (registry === '*') throw unsupported(source, 'a mirror needs the name of its registry');
+  result.mirrors.push(registryMirror(registry, /^\w+:\/\//.test(url) ? url : `https://${url}`));
 }
 
 function applyRegistry(registry: Fields, result: Translation): void {
-  result.ignore(registry, 'config_path', 'nodes read /etc/containerd/certs.d', '/etc/containerd/certs.d');
-  result.ignoreOthers(registry, ['config_path', 'mirrors', 'configs'], onlyRegistries);
+  reject(registry, 'config_path', 'nodes read /etc/containerd/certs.d', '/etc/containerd/certs.d');
+  rejectOthers(registry, ['config_path', 'mirrors', 'configs'], onlyRegistries);
   const [mirrors, configs] = [registry.mapping('mirrors'), registry.mapping('configs')];
   for (const name of mirrors.names)
     mirrors.mapping(name).strings('endpoint', (url, source) => addMirror(name, url, source, result));
   for (const name of configs.names) {
     const config = configs.mapping(name);
-    result.ignore(config, 'auth', `run "docker login ${name}", whose credentials the nodes use`);
+    reject(config, 'auth', `run "docker login ${name}", whose credentials the nodes use`);
     // Certificates do not matter for plain HTTP.
     const isPlain =
       /^(localhost|127\.0\.0\.1):/.test(name) || result.mirrors.some(({ url }) => url === `http://${name}`);
-    if (!isPlain) result.ignore(config, 'tls', "certificates are always verified; trust the registry's CA with --ca");
-    result.ignoreOthers(config, ['auth', 'tls'], onlyRegistries);
+    if (!isPlain) reject(config, 'tls', "certificates are always verified; trust the registry's CA with --ca");
+    rejectOthers(config, ['auth', 'tls'], onlyRegistries);
   }
 }
 
 export function applyContainerdPatches(cluster: Fields, result: Translation): void {
-  result.ignore(cluster, 'containerdConfigPatchesJSON6902', 'write the registry settings in containerdConfigPatches');
+  reject(cluster, 'containerdConfigPatchesJSON6902', 'write the registry settings in containerdConfigPatches');
   for (const [text, source] of cluster.strings('containerdConfigPatches', (...row) => row) ?? []) {
     const patch = readToml(text, source);
     const plugins = patch.mapping('plugins');
-    result.ignoreOthers(patch, ['version', 'plugins'], onlyRegistries);
-    result.ignoreOthers(plugins, imagePlugins, onlyRegistries);
+    rejectOthers(patch, ['version', 'plugins'], onlyRegistries);
+    rejectOthers(plugins, imagePlugins, onlyRegistries);
     for (const plugin of imagePlugins.map((name) => plugins.mapping(name))) {
-      result.ignoreOthers(plugin, ['registry'], onlyRegistries);
+      rejectOthers(plugin, ['registry'], onlyRegistries);
       applyRegistry(plugin.mapping('registry'), result);
     }
   }

@@ -1,4 +1,5 @@
 import type { JsonValue } from '../../base/json.ts';
+import { OptionError } from '../../base/option-error.ts';
 import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
 import type { ComponentArg, ComponentVolume, KubeadmPatch } from '../config/component-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
@@ -14,6 +15,7 @@ const isEmpty = (value: JsonValue): boolean => typeof value === 'object' && Obje
 
 /** Collects the settings that several parts of a kind file add to. */
 export class Translation {
+  /** The parts that have no effect in kind either, or whose result the cluster has anyway. */
   readonly warnings: string[] = [];
   readonly extraArgs: ComponentArg[] = [];
   readonly extraVolumes: ComponentVolume[] = [];
@@ -26,17 +28,20 @@ export class Translation {
   readonly ranges: { podNetworkCidr?: string; serviceCidr?: string } = {};
   /** Mounted directories that do not exist yet. */
   readonly directories: string[] = [];
-  /** Whether the node image names a version before the oldest supported one. */
-  isForOlderVersion = false;
+}
 
-  /** Warns about a field unless it is unset, is empty or has one of the `honored` values. */
-  ignore(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
-    const value = fields.value(name);
-    if (value === undefined || honored.includes(value) || isEmpty(value)) return;
-    this.warnings.push(`${fields.pathOf(name)} is ignored: ${reason}`);
-  }
+/** The error for a part of a kind file that a cluster of Coxswain cannot have. */
+export function unsupported(source: string, reason: string): OptionError {
+  return new OptionError(`${source} is not supported: ${reason}; remove it`);
+}
 
-  ignoreOthers(fields: Fields, used: readonly string[], reason: string): void {
-    for (const name of fields.names) if (!used.includes(name)) this.ignore(fields, name, reason);
-  }
+/** Throws for a field unless it is unset, is empty or has one of the `honored` values. */
+export function reject(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
+  const value = fields.value(name);
+  if (value === undefined || honored.includes(value) || isEmpty(value)) return;
+  throw unsupported(fields.pathOf(name), reason);
+}
+
+export function rejectOthers(fields: Fields, used: readonly string[], reason: string): void {
+  for (const name of fields.names) if (!used.includes(name)) reject(fields, name, reason);
 }
