@@ -3,9 +3,11 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
+import { must } from '../../base/assert.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa } from '../../pki/certificates.ts';
-import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
+import { writeRecord } from '../state/cluster-record.ts';
+import { withChanges, type ClusterSpec, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { parseConfig } from '../settings/config-file.ts';
 import { LocalCluster } from './local-cluster.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
@@ -82,6 +84,19 @@ test.each(['apiPort: PORT', 'registry: PORT', 'ports: ["PORT:80"]'])(
     expect(boots).toHaveLength(1);
   },
 );
+
+test('a stopped cluster does not start while the port of a mapping is taken', async () => {
+  const { cluster, start, boots } = rig();
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const ports = specOf(`ports: ["${(server.address() as AddressInfo).port}:80"]`).ports;
+  await start();
+  await cluster.stop();
+  const record = must(cluster.record, 'the cluster exists');
+  await writeRecord(cluster.stateDirectory, { ...record, spec: withChanges(record.spec, { ports }) });
+  await expect(start().finally(() => server.close())).rejects.toMatchObject({ code: 'port-taken' });
+  expect(boots).toHaveLength(1);
+});
 
 test('a cluster starts without a CA that has gone, and keeps the setting', async () => {
   const { cluster, start, boots, lines } = rig();

@@ -3,6 +3,7 @@ import { utimes } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { isFreePort } from '../../base/http/free-port.ts';
+import type { Environment } from '../host/host-user.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
@@ -40,28 +41,55 @@ export async function requireFreePorts(spec: ClusterSpec, own: readonly (number 
       );
 }
 
-/** Throws a ClusterError if a port that is new in `spec` is taken. The cluster itself holds the ports `published`. */
-export async function checkHostPorts(
-  spec: ClusterSpec,
-  before: ClusterSpec | undefined,
+/** Returns the engine that can open the ports which only root may open, if there is one. */
+async function localEngine(env: Environment): Promise<Awaited<ReturnType<typeof connectEngine>> | undefined> {
+  const engine = process.platform === 'linux' ? await connectEngine(env).catch(() => undefined) : undefined;
+  return engine === undefined || remoteHostOf(engine.address) !== undefined ? undefined : engine;
+}
+
+function lowPortsFix(ports: readonly number[], platform = process.platform): string {
+  const goal = `To publish port${ports.length > 1 ? 's' : ''} ${ports.join(' and ')}`;
+  return platform === 'linux'
+    ? `${goal}, run: sudo sysctl net.ipv4.ip_unprivileged_port_start=${Math.min(...ports)}`
+    : `${goal}, listen on 127.0.0.1 or 0.0.0.0, or choose another host port.`;
+}
+
+function unavailablePortError(mapping: PortMapping, code: string): ClusterError {
+  const isInUse = code === 'EADDRINUSE';
+  return new ClusterError(
+    'port-taken',
+    `cannot listen on ${hostEndOf(mapping)}: ${isInUse ? 'the port is in use' : `this host does not have that address (${code})`}`,
+    isInUse
+      ? 'choose another host port with --port, or stop the process that uses this one'
+      : 'choose an address of this host with --port, such as 127.0.0.1',
+  );
+}
+
+/**
+ * Throws a ClusterError if a port of `spec` cannot be published. The cluster itself holds the ports `published`, and
+ * may be opening those of `active`, the mappings with which it is running.
+ */
+export async function checkPortMappings(
+  { ports = [] }: ClusterSpec,
+  active: readonly PortMapping[],
   published: readonly ForwardedPort[],
+  env: Environment,
 ): Promise<void> {
-  // A cluster whose creation is resumed may hold these two itself.
-  if (before !== undefined) await requireFreePorts(spec, [before.apiPort, before.registryPort]);
-  for (const mapping of spec.ports ?? []) {
-    const isStored = before?.ports?.some((other) => isDeepStrictEqual(other, mapping)) === true;
+  const denied: PortMapping[] = [];
+  for (const mapping of ports) {
+    const isActive = active.some((other) => isDeepStrictEqual(other, mapping));
     const isOwn = published.some(({ port, protocol }) => port === mapping.hostPort && protocol === mapping.protocol);
-    const code = isStored || isOwn ? undefined : await listenError(mapping);
-    // Most kind files map port 80, which only root may open. `publishMappings` deals with that.
-    if (code === undefined || code === 'EACCES') continue;
-    throw new ClusterError(
-      'port-taken',
-      `cannot listen on ${hostEndOf(mapping)}: ${code === 'EADDRINUSE' ? 'the port is in use' : `this host does not have that address (${code})`}`,
-      code === 'EADDRINUSE'
-        ? 'choose another host port, or stop the process that uses this one'
-        : 'choose an address of this host, such as 127.0.0.1',
-    );
+    const code = isActive || isOwn ? undefined : await listenError(mapping);
+    if (code === 'EACCES') denied.push(mapping);
+    else if (code !== undefined) throw unavailablePortError(mapping, code);
   }
+  // Most kind files map port 80, which `publishMappings` asks the engine to open.
+  if (denied.length === 0 || (await localEngine(env)) !== undefined) return;
+  throw new ClusterError(
+    'port-taken',
+    `cannot listen on ${denied.map(hostEndOf).join(' and ')}: only root may, and no container engine can do it here`,
+    lowPortsFix([...new Set(denied.map(({ hostPort }) => hostPort))]),
+  );
 }
 
 /** Hands the mappings to the port forwarder. A new modification time makes it try again the ports that were taken. */
@@ -111,8 +139,8 @@ async function publishThroughEngine(
   denied: readonly PortMapping[],
 ): Promise<string | undefined> {
   const { stateDirectory, host } = cluster;
-  const engine = process.platform === 'linux' ? await connectEngine(host.env).catch(() => undefined) : undefined;
-  if (engine === undefined || remoteHostOf(engine.address) !== undefined) return 'no container engine can do that here';
+  const engine = await localEngine(host.env);
+  if (engine === undefined) return 'no container engine can do that here';
   const relayed: PortMapping[] = [];
   for (const mapping of denied)
     relayed.push({ ...mapping, relayPort: await freePort(relayed.flatMap(({ relayPort }) => relayPort ?? [])) });
@@ -165,9 +193,5 @@ export async function privilegedPortsFix(
   for (const { port, wanted: hostPort, address: listenAddress = '127.0.0.1', protocol } of mappingRows(backend))
     if (port === undefined && (await listenError({ listenAddress, hostPort, protocol })) === 'EACCES')
       ports.add(hostPort);
-  if (ports.size === 0) return undefined;
-  const goal = `To publish port${ports.size > 1 ? 's' : ''} ${[...ports].join(' and ')}`;
-  return platform === 'linux'
-    ? `${goal}, run: sudo sysctl net.ipv4.ip_unprivileged_port_start=${Math.min(...ports)}`
-    : `${goal}, listen on 127.0.0.1 or 0.0.0.0, or choose another host port.`;
+  return ports.size === 0 ? undefined : lowPortsFix([...ports], platform);
 }

@@ -15,7 +15,13 @@ import { resumeHint } from '../bootstrap/run-kubeadm.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
-import { checkHostPorts, publishMappings, writePortMappings } from './host-ports.ts';
+import {
+  checkPortMappings,
+  privilegedPortsFix,
+  publishMappings,
+  requireFreePorts,
+  writePortMappings,
+} from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
 
 /** What a run of a plan needs. */
@@ -46,7 +52,10 @@ async function checkSettings({ stateDirectory, plan, request, observed, backend,
   if (before === undefined) checkFlagFiles(spec);
   if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
   const warnings = await backend.check();
-  await checkHostPorts(spec, existing && before, backend.publishedPorts());
+  // A cluster whose creation is resumed may hold these two itself.
+  if (existing !== undefined) await requireFreePorts(spec, [existing.spec.apiPort, existing.spec.registryPort]);
+  const isActive = observed.state === 'running' || observed.holdsApiPort === true;
+  await checkPortMappings(spec, isActive ? (existing?.spec.ports ?? []) : [], backend.publishedPorts(), host.env);
   warn(host, warnings);
   if (name === 'create' && request.fallback?.notice !== undefined) warn(host, [request.fallback.notice]);
   if (observed.state === 'none' && !spec.offline && hasSetting(spec, 'nodeNetwork'))
@@ -75,7 +84,12 @@ async function announceRegistry(stateDirectory: string, port: number): Promise<v
 async function publishPorts(run: PlanRun): Promise<void> {
   const { ports, registryPort } = run.plan.record.spec;
   const hadPorts = (run.plan.before?.ports.length ?? 0) > 0;
-  if (ports.length > 0 || hadPorts) warn(run.host, await publishMappings(run, ports));
+  const problems = ports.length > 0 || hadPorts ? await publishMappings(run, ports) : [];
+  if (problems.length > 0 && run.request.changes.ports !== undefined) {
+    const fix = (await privilegedPortsFix(run.backend)) ?? 'choose other host ports with --port';
+    throw new ClusterError('port-taken', problems.join('; '), fix);
+  }
+  warn(run.host, problems);
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
