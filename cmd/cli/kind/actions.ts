@@ -31,7 +31,7 @@ import { plannedNodes } from '../../../pkg/cluster/settings/resolve.ts';
 import { profiles } from '../../../pkg/cluster/settings/profiles.ts';
 
 /** The release of kind whose command line and config file are accepted. */
-export const kindVersion = '0.32.0';
+export const kindVersion = '0.33.0';
 
 /** kind kills the pods at once. Those that can write to the host get a few seconds, instead of their grace periods. */
 const podsMsMax = 5_000;

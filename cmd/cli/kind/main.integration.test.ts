@@ -45,7 +45,7 @@ test.each([
   ['KIND_CLUSTER_NAME=dev kind get nodes -n own', ''],
   ['kind get nodes -A | wc -l', '4\n'],
   ['. <(kind completion bash); COMP_WORDS=(kind get k) COMP_CWORD=2; _kind; echo "${COMPREPLY[@]}"', 'kubeconfig\n'],
-  ['kind version | cut -d " " -f 1,2; kind version -q', 'kind v0.32.0\n0.32.0\n'],
+  ['kind version | cut -d " " -f 1,2; kind version -q', 'kind v0.33.0\n0.33.0\n'],
   [
     'kind get kubeconfig --internal | grep -Eo "(server|current-context): .*" | sort',
     'current-context: kind-kind\nserver: https://kind-control-plane:6443\n',
