@@ -38,10 +38,14 @@ const scripts = {
     const [, , command, , file] = process.argv;
     if (command === 'save') fs.writeFileSync(file, 'snapshot');
     else if (command === 'tunnel') console.log('tunnel', process.argv[3]);
+    else if (command === 'version') console.log('{"kubernetes": "v1.38.0"}');
+    else if (command === 'kubectl') console.log('{"serverVersion": {"gitVersion": "v1.34.3"}}');
     else fs.copyFileSync('kind', file + '/kind');`,
   kind: '#!/bin/sh\necho "kind $*"; mkdir -p cache/coxswain/images; [ "$1" != "$FAILING" ]',
   'bin/sudo': '#!/bin/sh',
+  [`tools/kubectl/v1.34.3/${process.arch}/kubectl`]: '',
   [`tools/kubectl/v1.35.0/${process.arch}/kubectl`]: '',
+  [`tools/kubectl/v1.38.0/${process.arch}/kubectl`]: '',
 };
 
 beforeAll(async () => {
@@ -66,7 +70,7 @@ async function job(variables: Readonly<Record<string, string>>): Promise<string>
     PATH: `${at('bin')}:${process.env['PATH']}`,
     ...variables,
   };
-  const script = `cd "$1"; exec 2>&1; rm -rf temp cache; mkdir temp; : > output; : > state
+  const script = `cd "$1"; exec 2>&1; rm -rf temp cache; mkdir temp; : > output; : > state; : > path
     "$2" checkout/deploy/action/main.mjs; echo "main: $?"
     env $(sed s/^/STATE_/ state) "$2" checkout/deploy/action/post.mjs; echo "post: $?"`;
   const { stdout } = await runCommand('sh', ['-c', script, 'sh', root, process.execPath], { env });
@@ -91,6 +95,15 @@ test('fast_timers applies to later steps, and does not use a cluster that was ca
   expect(await job(inputs)).toContain('fast=.');
   expect(await job({ ...inputs, INPUT_FAST_TIMERS: 'true', GITHUB_ENV: at('variables') })).toContain('fast=1.');
   expect(read('variables')).toBe('COXSWAIN_FAST_TIMERS=1\n');
+});
+
+test.each([
+  ['that of the cluster', {}, 'v1.34.3'],
+  ['the default one without a cluster', { INPUT_INSTALL_ONLY: 'true' }, 'v1.38.0'],
+  ['the requested one', { INPUT_KUBECTL_VERSION: 'v1.35.0' }, 'v1.35.0'],
+])("kubectl's version is %s", async (_, inputs, version) => {
+  await job(inputs);
+  expect(read('path')).toContain(at(`tools/kubectl/${version}/`));
 });
 
 test('a failed creation is cleaned up, and a failed cleanup can be ignored', async () => {

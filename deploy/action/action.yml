@@ -20,8 +20,7 @@ inputs:
   verbosity:
     description: Accepted without effect.
   kubectl_version:
-    description: The version of kubectl to put on the PATH.
-    default: v1.35.0
+    description: The version of kubectl to put on the PATH. By default, it is that of the cluster.
   registry:
     description: Whether to start a local registry without TLS.
     default: 'false'

@@ -73,6 +73,7 @@ async function installAt(ref: string): Promise<{ readonly log: string; readonly 
   });
   const env = {
     ...{ PATH: path.join(root, 'empty'), HOME: root, XDG_CACHE_HOME: root, INPUT_INSTALL_ONLY: 'true' },
+    INPUT_KUBECTL_VERSION: 'v1.35.0',
     ...{ RUNNER_TEMP: root, RUNNER_TOOL_CACHE: path.join(root, 'tools'), ACTIONS_RESULTS_URL: '' },
     ...{ GITHUB_PATH: path.join(root, 'path'), GITHUB_STATE: path.join(root, 'state') },
     ...{ GITHUB_SERVER_URL: origin, GITHUB_ACTION_REPOSITORY: 'example/coxswain', GITHUB_ACTION_REF: ref },

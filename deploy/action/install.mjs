@@ -145,17 +145,24 @@ function downloadKubectl(version) {
 
 /**
  * Returns the directory of the commands.
- * @type {(root: string, options: { buildKey: string, kubectlVersion: string, withDocker: boolean }) => Promise<string>}
+ * @type {(root: string, options: { buildKey: string, withDocker: boolean }) => Promise<string>}
  */
-export async function installCommands(root, { buildKey, kubectlVersion, withDocker }) {
+export async function installCommands(root, { buildKey, withDocker }) {
   const coxswain = [process.execPath, await provideBuild(root, buildKey)];
   const bin = path.join(runnerVariable('RUNNER_TEMP'), 'coxswain-bin');
   mkdirSync(bin, { recursive: true });
   writeScript(path.join(bin, 'coxswain'), coxswain);
-  const kubectl = await optionally(`download kubectl ${kubectlVersion}`, () => downloadKubectl(kubectlVersion));
-  if (kubectl !== undefined) addToPath(kubectl);
-  else if (!isInstalled('kubectl')) writeScript(path.join(bin, 'kubectl'), [...coxswain, 'kubectl']);
   addToPath(bin);
   run([...coxswain, 'kind', '--install', bin, ...(withDocker ? ['--docker'] : [])]);
   return bin;
+}
+
+/**
+ * If that version cannot be downloaded, the job gets the runner's own kubectl, or else the built-in one.
+ * @type {(bin: string, version: string) => Promise<void>}
+ */
+export async function installKubectl(bin, version) {
+  const directory = await optionally(`download kubectl ${version}`, () => downloadKubectl(version));
+  if (directory !== undefined) addToPath(directory);
+  else if (!isInstalled('kubectl')) writeScript(path.join(bin, 'kubectl'), [path.join(bin, 'coxswain'), 'kubectl']);
 }

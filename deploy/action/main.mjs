@@ -6,7 +6,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { addLoadBalancer, addRegistry } from './add-ons.mjs';
 import { restoreDirectory, saveDirectory } from './cache.mjs';
-import { installCommands, sourceHash } from './install.mjs';
+import { installCommands, installKubectl, sourceHash } from './install.mjs';
 import { prepareHost } from './prepare-host.mjs';
 import {
   exportVariable,
@@ -43,6 +43,18 @@ function createCluster(flags = []) {
   return true;
 }
 
+function clusterEnvironment() {
+  return { ...process.env, ...(input('kubeconfig') && { KUBECONFIG: path.resolve(input('kubeconfig')) }) };
+}
+
+/**
+ * Returns the JSON output of a command.
+ * @type {(args: readonly string[]) => any}
+ */
+function askCoxswain(args) {
+  return JSON.parse(run(['coxswain', ...args, '--output=json'], { env: clusterEnvironment(), stdio: 'pipe' }));
+}
+
 /**
  * A prepared cluster also depends on the inputs that made it.
  * @type {(source: string) => string}
@@ -61,18 +73,19 @@ await runStep(async () => {
   const hasRegistry = switchInput('registry');
   const hasLoadBalancer = switchInput('cloud_provider');
   const withDocker = switchInput('docker_command', true);
-  const kubectlVersion = input('kubectl_version', 'v1.35.0');
-  if (!/^v\d[\w.+-]*$/.test(kubectlVersion)) throw new Error('kubectl_version must be a version such as v1.35.0');
+  const kubectlVersion = input('kubectl_version');
+  if (!/^(v\d[\w.+-]*)?$/.test(kubectlVersion)) throw new Error('kubectl_version must be a version such as v1.35.0');
   if (input('cache_key') && !input('prepare')) throw new Error('cache_key needs the commands of "prepare"');
   if (installsOnly && input('prepare')) throw new Error('"prepare" needs a cluster, so omit install_only');
 
   if (switchInput('fast_timers')) exportVariable('COXSWAIN_FAST_TIMERS', '1');
   const source = sourceHash(root);
   await prepareHost(path.join(root, 'deploy'));
-  saveState('bin', await installCommands(root, { buildKey: `coxswain-build-${source}`, kubectlVersion, withDocker }));
+  const bin = await installCommands(root, { buildKey: `coxswain-build-${source}`, withDocker });
+  saveState('bin', bin);
   await restoreNodes(`coxswain-nodes-${source}`);
   saveState('cluster', name);
-  if (installsOnly) return;
+  if (installsOnly) return installKubectl(bin, kubectlVersion || askCoxswain(['version']).kubernetes);
 
   const key = input('cache_key') && clusterKey(source);
   const saved = path.join(runnerVariable('RUNNER_TEMP'), `coxswain-saved-${name}`);
@@ -82,11 +95,12 @@ await runStep(async () => {
     isCached && (await optionally('use the cached cluster', () => createCluster([`--from=${snapshot}`])));
   if (!isRestored) createCluster();
   setOutput('cache_hit', String(isRestored === true));
+  await installKubectl(bin, kubectlVersion || askCoxswain(['kubectl', 'version']).serverVersion.gitVersion);
   const hasTunnel = (await optionally('route the node network', () => run(['coxswain', 'tunnel', name]))) !== undefined;
   if (hasRegistry) addRegistry(name, withDocker);
   if (hasLoadBalancer) addLoadBalancer(name, hasTunnel);
-  const env = { ...process.env, ...(input('kubeconfig') && { KUBECONFIG: path.resolve(input('kubeconfig')) }) };
-  if (!isRestored && input('prepare')) run(['bash', '-eo', 'pipefail', '-c', input('prepare')], { env });
+  if (!isRestored && input('prepare'))
+    run(['bash', '-eo', 'pipefail', '-c', input('prepare')], { env: clusterEnvironment() });
   if (key !== '' && !isCached) {
     mkdirSync(saved, { recursive: true, mode: 0o700 });
     await saveDirectory(key, saved, { fill: () => run(['coxswain', 'save', name, snapshot]) });
