@@ -11,11 +11,7 @@ scope=${1:-}
 # "su" and cron omit these directories, which hold many of the executables below.
 export PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
-newer='install Node.js 24 (https://nodejs.org); 20.19 and 22.12 are the oldest that run the tests'
-command -v node >/dev/null || fail 'node is not installed' "$newer"
-IFS=v. read -r _ major minor _ <<< "$(node --version)"
-((major == 20 && minor >= 19 || major == 22 && minor >= 12 || major > 22)) ||
-  fail "node $(node --version) is not supported" "$newer"
+deploy/build/check-node.sh
 
 # Each entry is PACKAGE=FILE, where FILE is a path or a command. PACKAGE|NAME adds the name in other distributions.
 libraries=/usr/lib/$(uname -m)-linux-gnu

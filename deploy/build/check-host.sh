@@ -5,11 +5,7 @@
 # shell because "make up" runs it before anything is installed or built. "coxswain doctor" has the other checks.
 set -euo pipefail
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
-newer='install Node.js 24 (https://nodejs.org); 20.19 and 22.3 are the oldest that work'
-command -v node > /dev/null || fail 'node is not installed' "$newer"
-IFS=v. read -r _ major minor _ <<< "$(node --version)"
-(( major == 20 && minor >= 19 || major == 22 && minor >= 3 || major > 22 )) ||
-  fail "Node.js $major.$minor is not supported" "$newer"
+"$(dirname "$0")/check-node.sh"
 # On other systems, nodes are Docker containers.
 [ "$(uname -s)" = Linux ] || exit 0
 

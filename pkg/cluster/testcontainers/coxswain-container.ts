@@ -63,10 +63,9 @@ export class CoxswainContainer extends GenericContainer {
   constructor(image: string = formerImage) {
     super(image);
     this.#image = image;
-    const { CapAdd, SecurityOpt, ...hostConfig } = nodeContainer.HostConfig;
+    const { CapAdd, ...hostConfig } = nodeContainer.HostConfig;
     Object.assign(this.hostConfig, hostConfig);
     this.withAddedCapabilities(...CapAdd)
-      .withSecurityOpt(...SecurityOpt)
       .withExposedPorts(apiPort, controlPort)
       .withWaitStrategy(clusterWaitStrategy())
       .withStartupTimeout(startupMs);

@@ -81,12 +81,11 @@ test("a local image serves pods through its Service's name, and other containers
   expect(await curlFromOtherContainer(`http://cluster:${port}/`)).toBe('made here');
 });
 
-test('the documented example starts a cluster, uses a local image and exits', async () => {
+test('with the oldest Testcontainers, the documented example starts a cluster, uses a local image and exits', async () => {
   const program = blockOf('docs/testing.md', 'my-app:latest').replaceAll('my-app:latest', localImage);
-  // Inside the checkout, the package resolves by its own name, as in a project that installed it.
-  const file = path.resolve('.cache/containers/page.mjs');
+  const file = path.resolve('.cache/containers/oldest-peers/example.mjs');
   writeFileSync(file, program);
-  await promisify(execFile)(process.execPath, [file]);
+  await promisify(execFile)(process.execPath, ['--preserve-symlinks', file]);
 });
 
 test('an Ingress is reachable from other containers', async () => {

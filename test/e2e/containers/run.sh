@@ -18,6 +18,7 @@ else
   # Without these downloads, only the tests that need them fail.
   test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
   npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
+  test/e2e/containers/fetch-oldest-peers.sh .cache/containers/oldest-peers || true
   test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
   node --import tsx -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
   # A failure here ends the stage, because the tests of test/integration/clients would skip each missing client.
