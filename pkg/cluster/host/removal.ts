@@ -16,7 +16,8 @@ import { replaceFile } from '../../base/files/replace-file.ts';
 import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { otherClusterEntries } from './admin-kubeconfig.ts';
-import { isRoot, newUserNamespaceFlags } from './user-namespace.ts';
+import { unlockTree } from './probe/unlock-tree.ts';
+import { isRoot } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { hasLockedDirectory } from './locked-directories.ts';
 import { mountPoints } from './mount-points.ts';
@@ -91,15 +92,14 @@ export async function removePath(target: string): Promise<void> {
   requireUnmounted(entry);
   if (process.platform !== 'linux') await requireOneDevice(entry);
   else if (lstatSync(entry).isDirectory() && toolboxFor(target).hasTools) await tryCommand(rmCommand(target));
-  // The root filesystem may be damaged. The user's own files need no tool, and the others need the host's.
-  const withHostTools = async (err: unknown): Promise<void> => {
-    // util-linux 2.38 knows only this form of a range, which later versions still accept.
-    const flags = newUserNamespaceFlags().map((flag) => flag.replace(/=1:(\d+):/, '=$1,1,'));
-    if (!isRoot()) await tryCommand(['unshare', ...flags, 'rm', '-rf', '--', entry]);
-    if (resolveEntry(entry) !== undefined) throw err;
+  // The user's cache has no toolbox, and that of a cluster may be damaged.
+  const unlockAndRetry = async (err: unknown): Promise<void> => {
+    if (isRoot() || !['EACCES', 'EPERM'].includes(errorCode(err) ?? '')) throw err;
+    await unlockTree(entry).catch(() => Promise.reject(err as Error));
+    await removeTree(entry);
   };
   await removeTree(entry)
-    .catch(withHostTools)
+    .catch(unlockAndRetry)
     .catch((cause: unknown) => {
       const fix = `remove it with "sudo rm -r ${shellQuote(entry)}", then run the command again`;
       throw new ClusterError('command-failed', `cannot remove ${entry}: ${errorMessage(cause)}`, fix, { cause });

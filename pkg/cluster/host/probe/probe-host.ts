@@ -14,7 +14,7 @@ import {
   openLegacyTables,
   optionalExtensions,
 } from './probe-network.ts';
-import { ProbeProcess } from './probe-process.ts';
+import { ProbeProcess, workingDirectory } from './probe-process.ts';
 
 /** The steps of the probe in order, and what each shows if it passes. Root skips the two about a user namespace. */
 export const probeResults = {
@@ -73,14 +73,18 @@ const mountFlags: Readonly<Record<string, number>> = {
   relatime: 0x200000,
   strictatime: 0x1000000,
 };
-const [workingDirectory, writeOnly] = [-100, 1];
+const writeOnly = 1;
 /** CLONE_VFORK suspends the parent, so the child receives all further calls. */
 const forkAndWait = 0x4000 | 17;
 
 const flagsOf = (options: string): number => options.split(',').reduce((all, name) => all | (mountFlags[name] ?? 0), 0);
 
+export function createUserNamespace(probe: ProbeProcess): Promise<number> {
+  return probe.call('create a user namespace', 'unshare', newNamespace.user);
+}
+
 /** Writes the maps that `newUserNamespaceFlags` makes unshare write. */
-async function mapIds(pid: number): Promise<void> {
+export async function mapIds(pid: number): Promise<void> {
   const ranges = hasIdMapTools() ? subordinateRanges() : undefined;
   if (ranges === undefined) await writeFile(`/proc/${pid}/setgroups`, 'deny');
   for (const [kind, own, range] of [
@@ -152,7 +156,7 @@ async function addRules(probe: ProbeProcess, step: RunStep): Promise<readonly Mi
 
 async function runSteps(probe: ProbeProcess, step: RunStep): Promise<readonly MissingFeature[]> {
   if (!isRoot()) {
-    await step('user namespaces', [], () => probe.call('create a user namespace', 'unshare', newNamespace.user));
+    await step('user namespaces', [], () => createUserNamespace(probe));
     await step('ID maps', [], () => mapIds(probe.pid));
   }
   await step('namespaces', [], () => enterNamespaces(probe));

@@ -8,7 +8,9 @@ import { packageDirectory } from '../package-directory.ts';
 
 /** The numbers of the system calls on x86-64 and on arm64. */
 const numbers = {
+  chdir: [80, 49],
   clone: [56, 220],
+  fchownat: [260, 54],
   getsockopt: [55, 209],
   mkdirat: [258, 34],
   mount: [165, 40],
@@ -20,12 +22,15 @@ const numbers = {
   write: [1, 64],
 } as const;
 
+/** As the directory of a relative path, AT_FDCWD. */
+export const workingDirectory = -100;
+
 /** Strings and buffers are passed as pointers. A buffer receives what the kernel writes to it. */
 type Argument = number | string | Buffer;
 
 // The layout of `call` in deploy/probe/probe.c.
 const [callBytes, argumentsOffset, dataOffset] = [1024, 16, 64];
-const timeoutMs = 60_000;
+const callMsMax = 60_000;
 
 /** A step of the probe has failed. `code` is the name of an errno, or of the signal that ended the probe. */
 export class ProbeError extends CodedError<string> {
@@ -39,12 +44,13 @@ export class ProbeProcess {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #output: AsyncIterator<Buffer>;
   readonly #closed: Promise<unknown>;
+  readonly #timer: NodeJS.Timeout;
 
   private constructor(child: ChildProcessWithoutNullStreams) {
     this.#child = child;
     this.#output = child.stdout[Symbol.asyncIterator]();
-    const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
-    this.#closed = once(child, 'close').finally(() => clearTimeout(timer));
+    this.#timer = setTimeout(() => child.kill('SIGKILL'), callMsMax);
+    this.#closed = once(child, 'close').finally(() => clearTimeout(this.#timer));
     child.stdin.on('error', () => undefined);
   }
 
@@ -89,6 +95,7 @@ export class ProbeProcess {
   }
 
   async #exchange(action: string, request: Buffer): Promise<Buffer> {
+    this.#timer.refresh();
     this.#child.stdin.write(request);
     let response = Buffer.alloc(0);
     while (response.length < callBytes) {
