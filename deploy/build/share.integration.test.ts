@@ -52,12 +52,14 @@ test('a write in one clone changes neither another clone nor the cache', () => {
   expect(wordsIn('third')).toEqual(['original']);
 });
 
-test.each(['777', '770', '702', '1777'])('a cache with mode %s is not used', (mode) => {
+test.each(['777', '770', '702', '1777'])('a cache with mode %s is not used, with a warning', (mode) => {
   build('first', 'words');
   expect(share(['keep', 'images', 'first'])).toBe(0);
   chmodSync(path.join(folder, 'cache/coxswain'), mode);
   expect(share(['take', 'images', 'second'])).toBe(1);
   expect(share(['keep', 'images', 'first'])).toBe(1);
+  const { stderr } = spawnSync(script, ['take', 'images', 'second'], { env: environment(), cwd: folder });
+  expect(String(stderr)).toContain('other users can write to it');
   expect(existsSync(path.join(folder, 'second'))).toBe(false);
 });
 

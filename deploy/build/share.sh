@@ -8,15 +8,18 @@
 # write in one clone would reach all others. This is shell because it runs while dependencies are installed.
 set -euo pipefail
 umask 022
-exec 2> /dev/null
+exec 3>&2 2> /dev/null
 verb=$1 name=$2 directory=${3:-}
 if [ -n "${XDG_CACHE_HOME:-}" ]; then cache=$XDG_CACHE_HOME/coxswain
 elif [ "$(id -u)" = 0 ]; then cache=/var/cache/coxswain
 else cache=${HOME:?}/.cache/coxswain; fi
 [ "$verb" != keep ] || (umask 077; mkdir -p "$cache")
 # Executables are run from the cache, so other users must not be able to write to it.
-[ -O "$cache" ]
-[ -z "$(find -H "$cache" -maxdepth 0 -perm /022)" ]
+[ -d "$cache" ]
+if [ ! -O "$cache" ] || [ -n "$(find -H "$cache" -maxdepth 0 -perm /022)" ]; then
+  echo "Warning: $cache is not used, because other users can write to it; remove it, or set XDG_CACHE_HOME" >&3
+  exit 1
+fi
 # Several clones may use the cache at once. The lock is released when this process exits.
 if [ -w "$cache" ]; then exec 9>> "$cache/lock"; else exec 9< "$cache/lock"; fi
 copy() { # copy FROM TO: atomically

@@ -59,8 +59,14 @@ mount_local_path() {
   mount --bind /var/lib/$name /var/$name
 }
 
+# The rest of /dev is the host's.
+mount_shared_memory() {
+  if [ -d /dev/shm ]; then mount -t tmpfs -o nosuid,nodev shm /dev/shm; fi
+}
+
 mount_shares() {
   local index staged target
+  mount_shared_memory
   for index in "${!share_targets[@]}"; do
     staged=/run/shares/$index target=${share_targets[index]}
     if [ ! -d "$staged" ] && [ ! -e "$target" ]; then
@@ -68,6 +74,7 @@ mount_shares() {
       : > "$target"
     fi
     if [ -e "$target" ]; then mount --move "$staged" "$target"; else mount --mkdir --move "$staged" "$target"; fi
+    [ "$target" != /dev ] || mount_shared_memory
   done
 }
 
@@ -89,8 +96,6 @@ configure_system() {
   [ ${#spec_edits[@]} = 0 ] || printf '%s\n' "${spec_edits[@]}" > /run/spec-edits.sed
   [ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' > /etc/crictl.yaml
   replace_null_device
-  # The rest of /dev is the host's.
-  if [ -d /dev/shm ]; then mount -t tmpfs -o nosuid,nodev shm /dev/shm; fi
   set_product_uuid
   mount --make-rshared /
 }

@@ -1,8 +1,9 @@
 #!/bin/bash
-# Usage: init-sandbox.sh ROOT ADDRESSES [LINK-TARGET LINK-NAME]...
+# Usage: init-sandbox.sh ROOT ADDRESSES [--keep SOURCE TARGET]... [LINK-TARGET LINK-NAME]...
 #
-# Initializes a cluster's sandbox: mounts ROOT/fstab, creates the given links between cgroup v1 controllers, and creates
-# the bridge for the nodes with the space-separated ADDRESSES. Creates ROOT/ready when it is done.
+# Initializes a cluster's sandbox: mounts ROOT/fstab, mounts the host's directories again that this has covered, creates
+# the given links between cgroup v1 controllers, and creates the bridge for the nodes with the space-separated ADDRESSES.
+# Creates ROOT/ready when it is done.
 #
 # This is shell because it runs as the child of PID 1, before /sys and /run exist.
 set -euo pipefail
@@ -14,6 +15,10 @@ shift 2
 umount --lazy /sys
 # init-node.sh explains this variable.
 LIBMOUNT_FORCE_MOUNT2=always mount --all --fstab "$root/fstab"
+while [ "${1:-}" = --keep ]; do
+  mount --mkdir --rbind "$2" "$3"
+  shift 3
+done
 link_cgroups '' "$@"
 mkdir -p /run/lock /run/netns
 hostname lab

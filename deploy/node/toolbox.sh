@@ -1,5 +1,5 @@
 # shellcheck shell=dash
-# Usage: toolbox.sh ROOTFS PACKAGE STATE COMMAND...
+# Usage: toolbox.sh ROOTFS PACKAGE STATE [--keep DIRECTORY]... COMMAND...
 #
 # Runs a command with the host's files, but with the /usr of ROOTFS. The host's own root is at /.host. Called by
 # pkg/cluster/host/toolbox.ts in a new mount namespace.
@@ -7,6 +7,7 @@
 # This is shell because it runs between unshare and exec, and calls pivot_root. The shell is the static BusyBox of
 # ROOTFS, which has mount and mkdir built in, so the host needs no tools.
 set -e
+umask 022
 rootfs=$1 package=$2 state=$3 new=$1/mnt directory=$PWD
 shift 3
 mount -t tmpfs -o mode=755 toolbox "$new"
@@ -23,9 +24,10 @@ for entry in /* /.[!.]*; do
   mount --rbind "$entry" "$new$entry" 2> /dev/null || true
 done
 # A globally installed npm package is below /usr.
-for entry in "$package" "$state"; do
-  case $entry in /usr/*) mkdir -p "$new$entry"; mount --rbind "$entry" "$new$entry" ;; esac
-done
+keep() { case $1 in /usr/*) mkdir -p "$new$1"; mount --rbind "$1" "$new$1" ;; esac; }
+keep "$package"
+keep "$state"
+while [ "$1" = --keep ]; do keep "$2"; shift 2; done
 cd "$new"
 mount --make-private .
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8

@@ -2,6 +2,7 @@
 // testing library do not need them.
 const { createHash } = require('node:crypto');
 const {
+  chmodSync,
   existsSync,
   mkdirSync,
   readFileSync,
@@ -46,7 +47,10 @@ function unpack(packed, root) {
     writeFileSync(path.join(work, contents), bytes.subarray(0, end));
     for (const [name, length, mode] of JSON.parse(bytes.toString('utf8', 0, end))) {
       mkdirSync(path.dirname(path.join(work, name)), { recursive: true });
-      writeFileSync(path.join(work, name), bytes.subarray(at, at + length), { mode });
+      writeFileSync(path.join(work, name), bytes.subarray(at, at + length));
+      // Other users can run this installation too, whatever the umask of the first one is.
+      chmodSync(path.join(work, name), mode);
+      chmodSync(path.dirname(path.join(work, name)), 0o755);
       at += length;
       entries.add(name.split('/')[0]);
     }
@@ -79,7 +83,7 @@ exports.installation = () => {
     if (!['EACCES', 'EPERM', 'EROFS'].includes(err.code)) throw err;
   }
   const release = createHash('sha256').update(packed).digest('hex').slice(0, 12);
-  const copy = path.join(process.env.XDG_CACHE_HOME ?? path.join(homedir(), '.cache'), 'coxswain', release);
+  const copy = path.join(process.env.XDG_CACHE_HOME || path.join(homedir(), '.cache'), 'coxswain', release);
   if (isWhole(copy)) {
     if (existsSync(path.join(copy, 'deploy')) && isIntact(copy)) return copy;
     rmSync(copy, { recursive: true, force: true });

@@ -1,9 +1,7 @@
 import {
   appendFileSync,
   chmodSync,
-  existsSync,
   lstatSync,
-  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -13,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
+import { makeReadableDirectory } from '../base/files/readable-directory.ts';
 import { attempt } from '../base/errors.ts';
 import { temporaryName } from '../base/files/replace-file.ts';
 import { resolveInRoot } from '../base/files/resolve-in-root.ts';
@@ -65,7 +64,7 @@ export class NodeRoot {
   write(file: string, text: string): void {
     const entry = this.#entry(file);
     const temporary = temporaryName(entry);
-    makeDirectory(path.dirname(entry));
+    makeReadableDirectory(path.dirname(entry));
     rmSync(temporary, { force: true });
     writeFileSync(temporary, text, { flag: 'wx' });
     chmodSync(temporary, 0o644);
@@ -80,7 +79,7 @@ export class NodeRoot {
 
   link(target: string, file: string): void {
     const entry = this.#entry(file);
-    makeDirectory(path.dirname(entry));
+    makeReadableDirectory(path.dirname(entry));
     rmSync(entry, { force: true });
     symlinkSync(target, entry);
   }
@@ -88,11 +87,4 @@ export class NodeRoot {
   remove(file: string): void {
     rmSync(this.#entry(file), { force: true, recursive: true });
   }
-}
-
-function makeDirectory(directory: string): void {
-  if (existsSync(directory)) return;
-  makeDirectory(path.dirname(directory));
-  mkdirSync(directory, { recursive: true });
-  chmodSync(directory, 0o755);
 }

@@ -1,7 +1,9 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
 import { dockerChecks } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
+import { logoutCheck } from '../host/lingering.ts';
 import { podLimitChecks } from '../host/pod-limits.ts';
+import { userCacheWarning } from '../host/user-cache.ts';
 import { namespaceHostChecks } from '../host/namespace-checks.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { vagrantChecks } from '../drivers/vagrant/host-checks.ts';
@@ -37,10 +39,12 @@ async function checkDriver(driver: DriverName, stateDirectory: string): Promise<
   ]();
 }
 
-/** Also checks the host's limits for many pods. `create` does not, because few clusters reach them. */
+/** Adds the limits for many pods, which few clusters reach, and what a start reports only when it meets it. */
 export async function checkDriverAndLimits(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
   const checks = await checkDriver(driver, stateDirectory);
-  return driver === 'namespaces' && isUsable(checks) ? [...checks, ...podLimitChecks()] : checks;
+  if (driver !== 'namespaces' || !isUsable(checks)) return checks;
+  const others = [await logoutCheck(), userCacheWarning(process.env)].filter((check) => check !== undefined);
+  return [...checks, ...others, ...podLimitChecks()];
 }
 
 export interface DriverChoice {

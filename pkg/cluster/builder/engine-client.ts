@@ -10,11 +10,14 @@ import { canConnect } from '../../base/http/can-connect.ts';
 import { responseTo } from '../../base/http/client-response.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { builtInCommand } from '../host/built-in-kubectl.ts';
+import { cacheDirectory } from '../host/host-user.ts';
+import { lastingCommand } from '../host/lingering.ts';
 import { poll } from '../host/poll.ts';
 import { BuildCache, cacheParts } from './build-cache.ts';
 import type { BuildTarget } from './build-target.ts';
 import { builderSockets, withShortPath } from './socket-paths.ts';
 import { EngineStore } from './store/engine-store.ts';
+import { canShareStores } from './store/store-pool.ts';
 
 /** What the service has in addition to Docker's API. */
 export const serviceRoutes = {
@@ -46,11 +49,20 @@ function startError(cache: BuildCache, reason: string): ClusterError {
 function spawnEngineService({ stateDirectory, bundle, env }: BuildTarget): ChildProcess {
   const log = openSync(new BuildCache(stateDirectory).pathOf(cacheParts.log), 'a');
   const flag = `--state-dir=${path.resolve(stateDirectory)}`;
-  const [program, ...args] = builtInCommand(bundle, ['cluster', 'build-engine', flag]);
+  const [program, ...args] = lastingCommand(builtInCommand(bundle, ['cluster', 'build-engine', flag]));
   const child = spawn(program, args, { cwd: '/', env, detached: true, stdio: ['ignore', log, log] });
   closeSync(log);
   child.unref();
   return child;
+}
+
+function warnOfOwnStore({ env, progress }: BuildTarget, cache: BuildCache): void {
+  if (canShareStores(env, cache.directory)) {
+    return;
+  }
+  const problem = `this cluster cannot share its build cache in ${cacheDirectory(env)}`;
+  const fix = 'set XDG_CACHE_HOME to a directory on ext4, XFS or Btrfs to which only you can write';
+  progress.note(`Warning: ${problem}; ${fix}`);
 }
 
 /** Resolves when the service is listening. The engine itself starts with the first request. */
@@ -61,6 +73,7 @@ export function startEngineService(target: BuildTarget): Promise<void> {
     if (await isListening()) {
       return;
     }
+    warnOfOwnStore(target, cache);
     const child = spawnEngineService(target);
     await poll(() => target.signal?.aborted === true || child.exitCode !== null || isListening(), startMsMax);
     target.signal?.throwIfAborted();

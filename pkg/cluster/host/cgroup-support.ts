@@ -47,13 +47,17 @@ function userManager(proc: string): string {
   return `${top}/user.slice/user-${process.getuid?.()}.slice/user@${process.getuid?.()}.service`;
 }
 
+/** Whether systemd runs a service manager for this user, in which commands can get cgroups of their own. */
+export function hasUserManager(root = cgroupRoot, proc = '/proc', runtime = runtimeDirectory()): boolean {
+  const isManaged = isUnified(path.join(root, userManager(proc))) && existsSync(`${runtime}/systemd/private`);
+  return isManaged && findExecutable('systemd-run') !== undefined;
+}
+
 /** Returns why systemd cannot delegate a cgroup with all controllers to this user, or undefined if it can. */
 export function delegationProblem(root = cgroupRoot, proc = '/proc', runtime = runtimeDirectory()): string | undefined {
   if (!isUnified(root)) return 'the host does not use cgroup v2';
-  const manager = path.join(root, userManager(proc));
-  const isManaged = isUnified(manager) && existsSync(`${runtime}/systemd/private`);
-  if (!isManaged || findExecutable('systemd-run') === undefined) return 'systemd runs no service manager for this user';
-  const missing = missingControllers(manager);
+  if (!hasUserManager(root, proc, runtime)) return 'systemd runs no service manager for this user';
+  const missing = missingControllers(path.join(root, userManager(proc)));
   return missing.length === 0 ? undefined : `systemd does not delegate these controllers: ${missing.join(', ')}`;
 }
 

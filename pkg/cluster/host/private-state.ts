@@ -16,6 +16,7 @@ import {
 } from '../state/layout.ts';
 import { cacheDirectory, type Environment } from './host-user.ts';
 import { packageDirectory } from './package-directory.ts';
+import { isTrustedCache } from './user-cache.ts';
 
 const stickyBit = 0o1000;
 const groupAndOthers = 0o077;
@@ -47,7 +48,8 @@ export function makePrivate(entry: string): void {
 
 /** A cache to which others could write keeps those bits. They now give no access, but still mark it as untrusted. */
 export function protectUserCache(env: Environment): void {
-  changeMode(cacheDirectory(env), (mode) => mode & ~0o055);
+  const cache = cacheDirectory(env);
+  changeMode(cache, (mode) => mode & ~(isTrustedCache(cache) ? groupAndOthers : 0o055));
 }
 
 /** Whether other users must reach the kubeconfig, as after `sudo make up`, or the programs in `bin`. */

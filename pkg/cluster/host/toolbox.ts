@@ -1,12 +1,14 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { clusterDirectories, coveredPaths } from './covered-paths.ts';
 import { findExecutable } from './find-executable.ts';
 import { hostFailure } from './namespace-checks.ts';
 import { packageDirectory } from './package-directory.ts';
 import { currentRootfs, withOwnLibraries } from './rootfs.ts';
 import { checkResult, runCommand, mustRun } from './run-command.ts';
 import { sandboxPid } from './sandbox-process.ts';
+import { withStandardUmask } from './standard-umask.ts';
 import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
 import { sandboxOf, cacheOf } from '../state/layout.ts';
 
@@ -45,7 +47,8 @@ export class Toolbox {
   /** Returns the command for nsenter, in the caller's own namespaces. */
   nsenter(args: readonly string[]): Command {
     const rootfs = this.#rootfs;
-    return rootfs === undefined ? ['nsenter', ...args] : [...withOwnLibraries(rootfs, 'usr/bin/nsenter'), ...args];
+    const program: Command = rootfs === undefined ? ['nsenter'] : withOwnLibraries(rootfs, 'usr/bin/nsenter');
+    return withStandardUmask([...program, ...args]);
   }
 
   /** Wraps a command so that it runs in the user namespace of a process, and in the given other ones. */
@@ -67,7 +70,9 @@ export class Toolbox {
     const rootfs = this.#rootfs;
     if (rootfs === undefined) return [command[0] ?? '', ...command.slice(1)];
     const deploy = realpathSync(path.join(packageDirectory(), 'deploy'));
-    const kept = [path.dirname(deploy), realpathSync(this.#stateDirectory)];
+    const realPaths = [path.dirname(deploy), realpathSync(this.#stateDirectory)];
+    const linkedPaths = coveredPaths('/usr', [packageDirectory(), ...clusterDirectories(this.#stateDirectory)]);
+    const kept = [...realPaths, ...linkedPaths.flatMap((file) => (realPaths.includes(file) ? [] : ['--keep', file]))];
     const script = [path.join(rootfs, 'usr/bin/busybox'), 'sh', path.join(deploy, 'node/toolbox.sh'), rootfs, ...kept];
     const unshare = (flags: readonly string[]): Command => [
       ...withOwnLibraries(rootfs, 'usr/bin/unshare'),
@@ -78,6 +83,15 @@ export class Toolbox {
     const pid = sandboxPid(sandboxOf(this.#stateDirectory));
     if (pid === undefined) return unshare(newUserNamespaceFlags());
     return this.enter(pid, [], unshare([]));
+  }
+
+  /**
+   * Returns the mounts that make the cluster's directories, and `others`, visible again after /run has been covered in
+   * the toolbox. udisks mounts other disks there.
+   */
+  mountsBelowRun(...others: readonly string[]): readonly (readonly [source: string, target: string])[] {
+    const directories = coveredPaths('/run', [...clusterDirectories(this.#stateDirectory), ...others]);
+    return directories.map((directory) => [`/.host${realpathSync(directory)}`, directory]);
   }
 
   /** `prefix` is a command of the host that starts the toolbox. */

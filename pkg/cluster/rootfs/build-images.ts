@@ -6,6 +6,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { requireBuildHost } from '../host/namespace-checks.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import { toolboxFor } from '../host/toolbox.ts';
+import { userCacheWarning } from '../host/user-cache.ts';
 import { OciLayout } from '../images/oci/oci-layout.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { adoptSharedBuild } from './adopt-shared-build.ts';
@@ -93,6 +94,8 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   const layout = layoutOf(stateDirectory);
   await claimDirectories(stateDirectory, 'cache');
   await mkdir(stateDirectory, { recursive: true });
+  const cacheWarning = userCacheWarning(process.env);
+  if (cacheWarning !== undefined) progress.note(`Warning: ${cacheWarning.detail}; ${cacheWarning.fix}`);
   await takeSharedCache(cache, bundle);
   // Checked before anything is downloaded.
   if (!existsSync(currentRootfs(cache))) await requireBuildHost(stateDirectory);

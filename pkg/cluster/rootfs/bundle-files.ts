@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
-import { chmod, copyFile, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { chmod, copyFile, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import type { Layer } from '../images/oci/layer.ts';
@@ -53,7 +54,7 @@ const modeOf = (file: string): number => (file.endsWith('.cjs') ? 0o755 : 0o644)
 async function compileCommands(cache: string, bundle: string, target: string): Promise<void> {
   const files = commandFiles(bundle).filter((file) => !omittedCommands.has(path.parse(file).name));
   const directory = path.join(target, 'coxswain');
-  await mkdir(directory, { recursive: true });
+  makeReadableDirectory(directory);
   const copy = async (file: string, to: string): Promise<void> => {
     await copyFile(file, to);
     await chmod(to, modeOf(to));

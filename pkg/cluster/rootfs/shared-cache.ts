@@ -11,6 +11,7 @@ import { cacheDirectory, type Environment } from '../host/host-user.ts';
 import { isRunning, listDirectory } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
 import { buildEntries, hasUsableRootfs, currentRootfs } from '../host/rootfs.ts';
+import { isTrustedCache } from '../host/user-cache.ts';
 import { bundleRelease } from './bundle-files.ts';
 import { DownloadStore } from './download-store.ts';
 import { cacheFiles, targetOfTemporary, userCacheFiles } from '../state/layout.ts';
@@ -93,18 +94,9 @@ function withCacheLock(
   return withClusterLock(directory, () => undefined, work, options);
 }
 
-/** Executables are run from the shared cache, so other users must not be able to write to it. */
-export function isPrivateDirectory(directory: string): boolean {
-  const found = statSync(directory, { throwIfNoEntry: false });
-  return found !== undefined && found.uid === process.getuid?.() && (found.mode & 0o022) === 0;
-}
-
 export function sharedDownloads(env: Environment): DownloadStore {
   const cache = cacheDirectory(env);
-  return new DownloadStore(
-    userCacheFiles.downloads.pathIn(cache),
-    () => !existsSync(cache) || isPrivateDirectory(cache),
-  );
+  return new DownloadStore(userCacheFiles.downloads.pathIn(cache), () => isTrustedCache(cache));
 }
 
 /** Returns the release for which a cache was last built. */
@@ -135,7 +127,8 @@ export async function hasSharedBuild(bundle: string): Promise<boolean> {
 
 /** Seeds a new cluster's cache with this user's build for a bundle. Each builder then checks its own entries. */
 export async function takeSharedCache(cache: string, bundle: string): Promise<void> {
-  if (existsSync(cache) || !isPrivateDirectory(cacheDirectory(process.env))) return;
+  const userCache = cacheDirectory(process.env);
+  if (existsSync(cache) || !existsSync(userCache) || !isTrustedCache(userCache)) return;
   const release = await bundleRelease(bundle);
   await withCacheLock(async () => replaceWithLinks(await closestBuild(release), cache), { isShared: true });
   if (release !== undefined) await markUsed(releaseDirectory(release));
@@ -183,7 +176,7 @@ async function keepLatestRelease(): Promise<void> {
 export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
-  if (existsSync(path.dirname(shared)) && !isPrivateDirectory(path.dirname(shared))) return;
+  if (!isTrustedCache(path.dirname(shared))) return;
   const release = await builtRelease(cache);
   const isUnchanged = (await buildVersion(cache)) === (await buildVersion(await closestBuild(release)));
   // A build that came from `releases` leaves `images` to 2.4.0 or earlier, which would otherwise build again.
@@ -204,7 +197,7 @@ export async function shareBuildPrograms(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const cache = cacheDirectory(process.env);
-  if (existsSync(cache) && !isPrivateDirectory(cache)) return install();
+  if (!isTrustedCache(cache)) return install();
   const versions = userCacheFiles.buildPrograms.pathIn(cache);
   const shared = path.join(versions, path.basename(target));
   const provide = async (): Promise<void> => {

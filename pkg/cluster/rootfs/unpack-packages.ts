@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { isMainThread } from 'node:worker_threads';
+import { withStandardUmask } from '../host/standard-umask.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { checkResult, mustRun, runCommand } from '../host/run-command.ts';
@@ -83,17 +83,6 @@ export function missingUnpackTools(): readonly string[] {
   return [...(has('tar') ? [] : ['tar']), ...(has('xz') || (has('dpkg-deb') && has('xargs')) ? [] : ['xz'])];
 }
 
-/** Children inherit the umask when they are spawned, and tar applies it to the modes in the archive. */
-function withStandardUmask<T>(start: () => T): T {
-  if (!isMainThread) return start();
-  const previous = process.umask(0o022);
-  try {
-    return start();
-  } finally {
-    process.umask(previous);
-  }
-}
-
 /** Yields the compressed archives of these packages. xz accepts several in a row. */
 async function* compressedData(files: readonly string[]): AsyncGenerator<Buffer> {
   for (const file of files) {
@@ -114,7 +103,8 @@ async function unpackBatch(files: readonly string[], target: string, excluded: r
     ...(files.length > 1 ? [readsPastEnd] : []),
     ...excluded.map((pattern) => `--exclude=./usr/${pattern}`),
   ];
-  const tar = withStandardUmask(() => spawn('tar', flags, { stdio: [decompressor.stdout, 'ignore', 'pipe'] }));
+  const [program, ...args] = withStandardUmask(['tar', ...flags]);
+  const tar = spawn(program, args, { stdio: [decompressor.stdout, 'ignore', 'pipe'] });
   // tar has its own descriptor. With this one closed, the decompressor stops if tar fails.
   decompressor.stdout.destroy();
   const results = await Promise.all(

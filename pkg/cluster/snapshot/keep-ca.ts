@@ -1,6 +1,7 @@
 /** Carries a cluster's CA over a reset to empty disks, so that the kubeconfigs of its clients stay valid. */
 import { X509Certificate } from 'node:crypto';
-import { mkdir, readFile, realpath, rename, stat } from 'node:fs/promises';
+import { readFile, realpath, rename, stat } from 'node:fs/promises';
+import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { KeyPair } from '../../pki/certificates.ts';
@@ -52,7 +53,7 @@ export async function withKeptCa(root: string, emptyDisks: () => Promise<void>):
   if (ca === undefined) return;
   const pki = pathOnDisk(disk, pkiDirectory);
   // kubeadm would reject half of the pair.
-  await mkdir(`${pki}.new`, { recursive: true });
+  makeReadableDirectory(`${pki}.new`);
   await replaceFile(`${pki}.new/ca.key`, ca.keyPem, { mode: 0o600 });
   await replaceFile(`${pki}.new/ca.crt`, ca.certPem, { mode: 0o644 });
   await rename(`${pki}.new`, pki);

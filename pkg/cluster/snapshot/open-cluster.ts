@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
@@ -200,7 +201,7 @@ async function unpackDisks(root: string, manifest: ClusterManifest, origin: stri
     );
     for (const { name } of nodes) {
       const kubelet = pathOnDisk(path.join(fresh, name), '/var/lib/kubelet');
-      await mkdir(kubelet, { recursive: true });
+      makeReadableDirectory(kubelet);
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }
     // The disks must be complete before they get the name that nodes boot from.

@@ -14,7 +14,8 @@ export function assetDirectory(cache: string, scripts: Readonly<Record<string, s
 /** Writes each file atomically, because tests of several packages may start at the same time. */
 export function writeScripts(directory: string, scripts: Readonly<Record<string, string>>): void {
   try {
-    mkdirSync(directory, { recursive: true });
+    // Clusters do not trust a cache to which the umask lets others write.
+    mkdirSync(directory, { recursive: true, mode: 0o755 });
     for (const [name, text] of Object.entries(scripts)) {
       const temporary = path.join(directory, `.${name}.${process.pid}`);
       writeFileSync(temporary, text);

@@ -9,7 +9,7 @@ import { attempt } from '../../../base/errors.ts';
 import { cacheDirectory, type Environment } from '../../host/host-user.ts';
 import { listDirectory } from '../../host/proc.ts';
 import { removeEmpty } from '../../host/removal.ts';
-import { isPrivateDirectory } from '../../rootfs/shared-cache.ts';
+import { isTrustedCache } from '../../host/user-cache.ts';
 import { buildStores } from '../../state/layout.ts';
 import { EngineStore } from './engine-store.ts';
 import { tryLockStore, type Contender } from './store-lock.ts';
@@ -38,7 +38,7 @@ export function canShareStores(env: Environment, clusterDirectory: string): bool
     mkdirSync(cache, { recursive: true, mode: 0o700 });
     accessSync(cache, constants.W_OK);
     const isBesideCluster = statSync(cache).dev === statSync(clusterDirectory).dev;
-    return isPrivateDirectory(cache) && (isBesideCluster || layerFileSystems.includes(statfsSync(cache).type));
+    return isTrustedCache(cache) && (isBesideCluster || layerFileSystems.includes(statfsSync(cache).type));
   };
   return attempt(isSuitable) ?? false;
 }

@@ -12,7 +12,8 @@ import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
 import { layerStoreOnNode, provideLayerStore } from '../../images/shared-layers/layer-store.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
-import { delegatedScope, delegationProblem } from '../../host/cgroup-support.ts';
+import { delegationProblem } from '../../host/cgroup-support.ts';
+import { lastingScope } from '../../host/lingering.ts';
 import {
   canCreateCgroups,
   cgroupRoot,
@@ -70,6 +71,11 @@ export async function writeStateFile(file: string, content: string): Promise<voi
 /** Returns the arguments of `ln` that init scripts need to recreate the links between cgroup v1 controllers. */
 function cgroupLinks(layout: CgroupLayout): readonly string[] {
   return layout.version === 'v1' ? [...layout.links].flatMap(([name, target]) => [target, name]) : [];
+}
+
+/** The nodes of `make up` can read the clone, although they run nothing from it. */
+function enclosingClone(root: string): readonly string[] {
+  return [packageDirectory()].filter((clone) => isAtOrBelow(root, clone));
 }
 
 interface Boot {
@@ -142,11 +148,12 @@ export async function bootSandbox(
   // One busy process per CPU. With a higher weight, the cluster would slow down the kubectl that waits for it.
   const weight = processWeight * availableParallelism();
   const addresses = [...interfaceAddresses(gateway, ranges), `${hostAddressOf(gateway)}/32`];
+  const kept = toolbox.mountsBelowRun(root, ...enclosingClone(root)).flatMap((mount) => ['--keep', ...mount]);
   const command = [
     ...[path.join(scripts, 'launch.sh'), ...(isDelegated ? ['--delegated'] : []), log, cgroup, `${weight}`],
-    ...[path.join(scripts, 'init-sandbox.sh'), root, addresses.join(' '), ...cgroupLinks(cgroups)],
+    ...[path.join(scripts, 'init-sandbox.sh'), root, addresses.join(' '), ...kept, ...cgroupLinks(cgroups)],
   ];
-  const options = { prefix: isDelegated ? delegatedScope() : [], fix: 'check that /sys/fs/cgroup is writable' };
+  const options = { prefix: lastingScope(), fix: 'check that /sys/fs/cgroup is writable' };
   const launcher = Number(await toolbox.mustRun(command, options));
   const boot = { subject: "the cluster's sandbox", launcher, proc: '/proc', log };
   const pid = await waitForInit(boot);
@@ -221,8 +228,7 @@ async function writeBootFiles(
   const shared = [
     ...legacyDiskPaths(directory),
     ...hostMountPaths([...moduleMounts(), ...mounts]),
-    // The nodes of `make up` can read the clone, although they run nothing from it.
-    ...readOnlyPaths([packageDirectory()].filter((clone) => isAtOrBelow(paths.root, clone))),
+    ...readOnlyPaths(enclosingClone(paths.root)),
     // Coxswain's own files come last, so that no other mount hides them.
     ...readOnlyPaths([paths.bin, cacheFiles.dockerPrograms.pathIn(cache)]),
     { hostPath: await provideLayerStore(paths.root), nodePath: layerStoreOnNode, readOnly: true },

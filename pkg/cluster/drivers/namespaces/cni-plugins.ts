@@ -1,6 +1,6 @@
 /** The CNI plugins that Debian has and kind's nodes lack. */
-import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { removePath } from '../../host/removal.ts';
 import { linkOrCopy } from '../../images/oci/oci-layout.ts';
 import { formerCniPlugins } from '../../migration/cni-plugins.ts';
@@ -24,7 +24,7 @@ export async function provideCniPlugins(
     const unpacked = `${directory}.new`;
     const former = formerCniPlugins(build.cache);
     if (former === undefined) await addPackages('rootfs', unpacked, build, 'containernetworking-plugins');
-    await mkdir(directory, { recursive: true });
+    makeReadableDirectory(directory);
     for (const name of extraCniPlugins)
       await linkOrCopy(path.join(former ?? path.join(unpacked, inPackage), name), path.join(directory, name));
     await recordContents(directory);

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { mkdir, rename, rm, symlink } from 'node:fs/promises';
+import { rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { dockerArchive } from '../../images/oci/image-archives.ts';
 import { lastByName } from '../../images/store/cluster-images.ts';
 import { ImageStore, type Unpacker } from '../../images/node-images/image-store.ts';
@@ -54,7 +55,7 @@ export function dockerImageStore(cache: string, bin: string): ImageStore {
   const unpack: Unpacker['unpack'] = async (directory, layout, progress) => {
     progress('loading images into Docker');
     const root = path.join(directory, 'root');
-    await mkdir(root, { recursive: true });
+    makeReadableDirectory(root);
     const docker = ['docker', `--host=unix://${socket}`];
     const daemon = {
       toolbox: toolboxFor(root),

@@ -8,6 +8,7 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { Progress } from '../../contracts/progress.ts';
 import type { DriverOptions } from '../../host/driver-options.ts';
 import { finishAll } from '../../host/in-parallel.ts';
+import { outliveLogout } from '../../host/lingering.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
@@ -45,7 +46,7 @@ import {
 import { containerd, prepareBoot, replaceService } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
-import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
+import { sandboxFiles, binFiles, cacheOf, nodeDirectory, stateFiles } from '../../state/layout.ts';
 import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
 import { usesHostTools } from '../../migration/running-sandbox.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
@@ -239,6 +240,7 @@ export class NamespaceDriver implements NodeDriver {
     const { stateDirectory } = this.#options;
     await claimDirectories(stateDirectory, 'sandbox', 'bin', 'cache');
     await this.network.check();
+    await this.#outliveLogout();
     const plugins = await this.#installPrograms(progress);
     const seed = await this.#prepareImages(images, progress);
     if (this.#needsRestart(mounts) && this.hasSandbox) await shutDown();
@@ -249,6 +251,13 @@ export class NamespaceDriver implements NodeDriver {
     const nodes = await this.#startNodes({ hosts, plugins, seed }, progress);
     this.#startSharing();
     return nodes;
+  }
+
+  /** A temporary cluster ends with its owner, so it is no reason to change the host. */
+  async #outliveLogout(): Promise<void> {
+    if (stateFiles.record.read(this.#options.stateDirectory)?.owner !== undefined) return;
+    const notice = await outliveLogout();
+    if (notice !== undefined) this.#options.progress?.note(notice);
   }
 
   /** Returns the extra CNI plugins, which each node copies after it has booted. */

@@ -1,7 +1,8 @@
 /** Copies what nodes run into the state directory. A package manager may replace the installation at any time. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { mkdir, rename, rm, symlink } from 'node:fs/promises';
+import { rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
@@ -17,7 +18,7 @@ import { startScript } from './start-script.ts';
 /** A running shell keeps the file that it has opened. */
 async function writeScript(file: string, text: string): Promise<void> {
   if (hasText(file, text)) return;
-  await mkdir(path.dirname(file), { recursive: true });
+  makeReadableDirectory(path.dirname(file));
   await replaceFile(file, text, { mode: 0o755 });
 }
 
@@ -32,7 +33,7 @@ export function hasCurrentBootScripts({ scripts }: SandboxPaths, deployDirectory
 export async function installScripts({ bin, scripts }: SandboxPaths, deployDirectory: string): Promise<void> {
   const linkOf = (tool: string): string => path.relative(bin, path.join(scripts, 'tools', tool));
   // This link comes first, because "delete" only empties a directory that it recognizes as a cluster's.
-  await mkdir(bin, { recursive: true });
+  makeReadableDirectory(bin);
   await symlink(linkOf(markerTool), path.join(bin, markerTool)).catch(ignoreErrno('EEXIST'));
   const source = path.join(deployDirectory, 'node');
   const names = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter(
@@ -59,13 +60,13 @@ export async function installServiceCommands({ bin, scripts }: SandboxPaths, bun
 export async function installCommands({ bin }: SandboxPaths, cache: string, bundle: string): Promise<void> {
   if (!existsSync(bundle))
     throw new ClusterError('missing-program', `${bundle} does not exist`, 'install Coxswain again');
-  await mkdir(bin, { recursive: true });
+  makeReadableDirectory(bin);
   const commands = await provideNodeCommands(cache, bundle);
   // A build writes new files, so a hard link keeps what the nodes are running.
   await linkOrCopy(commands.bundle, binFiles.bundle.pathIn(bin));
   const programs = binFiles.programs.pathIn(bin);
   await removePath(`${programs}.new`);
-  await mkdir(`${programs}.new`);
+  makeReadableDirectory(`${programs}.new`);
   for (const file of commands.files) await linkOrCopy(file, path.join(`${programs}.new`, path.basename(file)));
   await removePath(programs);
   await rename(`${programs}.new`, programs);

@@ -3,6 +3,7 @@ import { closeSync, constants, existsSync, openSync, realpathSync } from 'node:f
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { writeStateFile } from './boot.ts';
 import { addToSandboxCgroup } from '../../host/cgroups.ts';
+import { lastingCommand } from '../../host/lingering.ts';
 import { readValue } from '../../host/proc.ts';
 import { sandboxCgroup } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
@@ -42,7 +43,7 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
     '--disable-host-loopback',
     '--ready-fd=3',
   ];
-  const [program, ...args] = toolbox.command(['slirp4netns', ...flags, `${sandbox}`, 'uplink0']);
+  const [program, ...args] = lastingCommand(toolbox.command(['slirp4netns', ...flags, `${sandbox}`, 'uplink0']));
   const logFile = sandboxLog(root, 'uplink');
   // Every writer must append, because the log is emptied when it rotates.
   const log = openSync(logFile, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND);

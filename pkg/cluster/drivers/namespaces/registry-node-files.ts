@@ -1,5 +1,6 @@
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { allRanges } from '../../config/address-ranges.ts';
 import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../contracts/topology.ts';
@@ -120,7 +121,7 @@ export async function writeRegistryFiles(
     const file = path.join(etc, name);
     if (text === false) await rm(file, { force: true });
     else {
-      await mkdir(path.dirname(file), { recursive: true });
+      makeReadableDirectory(path.dirname(file));
       await replaceFile(file, text, { mode: name === caFile || name === 'resolv.conf' ? 0o644 : 0o600 });
     }
   }

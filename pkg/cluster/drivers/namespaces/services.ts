@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
+import { writeStateFile } from './boot.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
@@ -81,10 +82,8 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   for (const [name, text] of Object.entries(settings)) {
     if (text === false) continue;
     const file = pathOnDisk(disk, `/etc/${name}`);
-    await mkdir(path.dirname(file), { recursive: true });
-    // The file may be a symbolic link, which would resolve on the host.
-    await rm(file, { force: true });
-    await writeFile(file, text, { mode: 0o644 });
+    makeReadableDirectory(path.dirname(file));
+    await writeStateFile(file, text);
   }
   await disableDiskEviction(disk);
   const programs =

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
+import { lastingCommand } from '../../host/lingering.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
@@ -11,9 +12,10 @@ import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../state/layo
 function spawnDetached(
   paths: SandboxPaths,
   name: SandboxLog,
-  [program, ...args]: Command,
+  command: Command,
   { fds = [], env = {} }: { readonly fds?: readonly number[]; readonly env?: NodeJS.ProcessEnv } = {},
 ): void {
+  const [program, ...args] = lastingCommand(command);
   const log = openSync(sandboxLog(paths.root, name), 'a');
   const stdio = ['ignore' as const, log, log, ...fds];
   spawn(program, args, { detached: true, stdio, env: { ...process.env, ...env } }).unref();

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
@@ -37,7 +38,7 @@ export async function seedImages(
   await rm(stamp, { force: true });
   const toolbox = toolboxFor(root);
   await removePath(root);
-  await mkdir(path.dirname(root), { recursive: true });
+  makeReadableDirectory(path.dirname(root));
   await toolbox.mustRun(['cp', '-al', template, root]);
   for (const file of await databases(root)) await replaceFile(file, await readFile(file), { mode: 0o600 });
   await finish?.(root);

@@ -80,6 +80,7 @@ export async function withTemporaryDaemon(
     finish(wanted, start(wanted, [input ? 'pipe' : 'ignore', 'pipe', 'pipe']), input);
   try {
     await run(['mount', '-t', 'tmpfs', 'tmpfs', '/run']);
+    for (const mount of toolbox.mountsBelowRun()) await run(['mount', '--mkdir', '--rbind', ...mount]);
     const log = openSync(logFile, 'w');
     const daemon = start(command, ['ignore', log, log]);
     closeSync(log);
