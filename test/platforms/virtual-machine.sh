@@ -4,16 +4,16 @@
 #
 # KEEP=1 keeps the guest after a failure. RESUME=TEXT then continues in it, at the first step with TEXT in its title.
 
-# Each user keeps one connection, and with it one login session.
+# Each command has its own login, so that no session keeps the user's processes alive.
 ssh_options=(-F /dev/null -i "${key:?}" -p 2222 -o LogLevel=ERROR -o StrictHostKeyChecking=no
-  -o UserKnownHostsFile=/dev/null -o BatchMode=yes -o ControlMaster=auto -o ControlPersist=yes -o "ControlPath=${work:?}/%r")
+  -o UserKnownHostsFile=/dev/null -o BatchMode=yes)
 log_in() { ssh "${ssh_options[@]}" "$1@127.0.0.1" "${@:2}"; }
 as_root() { log_in root "$@"; }
 
 # The guest's process, if one is running.
 vm=
 if [ -n "${RESUME:-}" ]; then
-  vm=$(cat "$work/pid" 2> /dev/null) || true
+  vm=$(cat "${work:?}/pid" 2> /dev/null) || true
   grep -qsF "$work/console.log" "/proc/$vm/cmdline" || { echo 'RESUME needs a guest that KEEP=1 has kept' >&2; exit 2; }
 fi
 

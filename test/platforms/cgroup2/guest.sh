@@ -72,8 +72,28 @@ on_node() { coxswain cluster exec m-k8s -- bash -c "$1"; }
 restart_kubelet() { on_node 'systemctl restart kubelet && systemctl status kubelet && cat /proc/self/cgroup'; }
 down() { coxswain cluster down && ! ls -d /sys/fs/cgroup/coxswain-lab.*; }
 
-# From a cgroup that the user does not own, as in a login session.
-as_user() { setpriv --reuid=dev --regid=dev --init-groups env HOME=/srv/dev node dist/coxswain/start.cjs cluster "$@" --state-dir=/srv/dev/state; }
+accept_logins() {
+  echo KillUserProcesses=yes >> /etc/systemd/logind.conf
+  systemctl restart systemd-logind.service && systemctl start ssh.service systemd-user-sessions.service
+}
+# Each command has its own login, with the distribution's umask.
+over_ssh() {
+  ssh -i /root/key -o StrictHostKeyChecking=no -o LogLevel=ERROR dev@127.0.0.1 \
+    "cd $PWD; COXSWAIN_OFFLINE=1 /srv/bin/node dist/coxswain/start.cjs $*"
+}
+as_user() { over_ssh cluster "$@" --state-dir=/srv/dev/state; }
+doctor_gives_the_command() {
+  systemctl mask --runtime --now polkit.service
+  over_ssh doctor --driver=namespaces | tee /dev/stderr | grep 'sudo loginctl enable-linger dev' &&
+    systemctl unmask --runtime polkit.service &&
+    over_ssh doctor --driver=namespaces | tee /dev/stderr | grep 'ok *logout' && [ ! -e /var/lib/systemd/linger/dev ]
+}
+# systemd would stop the user's service manager after ten seconds.
+outlives_logout() {
+  sleep 20
+  loginctl list-sessions
+  systemctl is-active user@1000.service && kubectl get nodes && as_user status
+}
 limited_for_user() {
   run_pod web '{ limits: { memory: 64Mi, cpu: 500m }, requests: { memory: 64Mi, cpu: 0 } }' || return 1
   head "$folder"/*/{memory.max,cpu.max}
@@ -111,8 +131,10 @@ step 'only cgroup v2 is mounted' unified_alone
 parts=$(< /srv/test/parts)
 if [ -d /run/systemd/system ] && [ "$parts" != scripts ]; then
   export KUBECONFIG=/srv/dev/state/kubeconfig
-  step "an ordinary user's systemd starts" systemctl start user@1000.service
-  step 'that user starts a quick cluster' as_user up --has-images --quick
+  step 'the host accepts logins, and kills what they leave behind' accept_logins
+  step 'without polkit, doctor says how to enable lingering' doctor_gives_the_command
+  step 'an ordinary user starts a quick cluster' as_user up --has-images --quick
+  step 'it outlives the logout' outlives_logout
   step 'the kernel has the memory and CPU limits of a pod' limited_for_user
   step 'a container above its limit is OOMKilled' is_oom_killed
   step 'without br_netfilter, a pod reaches a Service on its node' reaches_service

@@ -1,8 +1,8 @@
 #!/bin/bash
 # Usage: simulated.sh [HOST...]
 #
-# Runs lifecycle.sh on simulated hosts, by default on all of those in the case statement below. Requires root, dist/,
-# and the cache of "coxswain cluster images". No host has an external network.
+# Runs day.sh or lifecycle.sh on simulated hosts, by default on all of those in the case statement below. Requires root,
+# dist/, and the cache of "coxswain cluster images". No host has an external network.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 here=$PWD/test/platforms/hosts cache=$PWD/.coxswain/cache engine=$PWD/test/support/docker/engine.sh
@@ -18,9 +18,13 @@ copy_cache() {
 }
 
 on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
+  local buildkit
   copy_cache
+  buildkit=$(node --import tsx -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')
+  mkdir "$home/cache/coxswain/buildkit"
+  cp -a "$buildkit" "$home/cache/coxswain/buildkit/"
   [[ $1 != user* ]] || chown -hR 4321:4321 "$home/cache"
-  "$here/simulate.sh" "$home" "$1" env "${@:2}" "$lifecycle" --quick
+  "$here/simulate.sh" "$home" "$1 login" env "${@:2}" package/test/platforms/hosts/day.sh
 }
 
 # The stand-in for the official Node.js image has the libraries of the nodes' root filesystem, but only commands that
@@ -53,13 +57,16 @@ on_macos() {
   "$engine" stop "$work/engine"
 }
 
-[ $# -gt 0 ] || set -- fedora wsl subordinate-ids bad-network macos
+[ $# -gt 0 ] || set -- ubuntu fedora wsl hardened dev-container in-memory bad-network macos
 for host in "$@"; do
   echo "== $host"; mkdir -m 755 "$home"
   case $host in
-    fedora) on_linux no-ip-tables ;;
+    ubuntu) on_linux 'user subordinate-ids apparmor umask=002' USER_ID=1234 ;;
+    fedora) on_linux 'user subordinate-ids no-ip-tables home=/run/media/dev/data' USER_ID=1234 ;;
     wsl) on_linux 'user noatime' ;;
-    subordinate-ids) on_linux 'user subordinate-ids' USER_ID=1234 ;;
+    hardened) on_linux 'user subordinate-ids apparmor umask=077 noexec-tmp' USER_ID=1234 ;;
+    dev-container) on_linux 'no-ip-tables home=/usr/src/app' USER_ID=1234 ;;
+    in-memory) on_linux 'home=/dev/shm/dev' USER_ID=1234 ;;
     bad-network) "$here/simulate.sh" "$home" '' "${lifecycle%/*}/bad-network.sh" "$cache/debs" ;;
     macos) on_macos ;;
     *) echo "simulated.sh: unknown host $host" >&2; exit 2 ;;

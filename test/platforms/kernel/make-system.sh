@@ -10,7 +10,8 @@ root=$out/root inputs=$(cat "$0" "$here/../cgroup2/debian-root.sh" | sha256sum)
 [ "$(cat "$out/inputs" 2>/dev/null)" != "$inputs" ] || exit 0
 rm -f "$out"/{inputs,key,system.img}
 "$here/../cgroup2/debian-root.sh" "$root" linux-image-amd64 initramfs-tools zstd openssh-server libpam-systemd \
-  dbus-user-session uidmap apparmor docker.io docker-cli curl nfs-kernel-server podman crun passt aardvark-dns nftables
+  dbus-user-session polkitd uidmap apparmor docker.io docker-cli curl nfs-kernel-server podman crun passt aardvark-dns \
+  nftables
 rm "$root/usr/sbin/policy-rc.d"
 chroot "$root" useradd --uid 1000 --no-create-home --shell /bin/bash --groups docker dev
 ssh-keygen -q -t ed25519 -N '' -C test -f "$out/key"

@@ -4,6 +4,8 @@
 start_podman() {
   local is_rootless=true scope=--user
   if [ "${login:?}" = root ]; then is_rootless=false scope=--system; fi
+  # Without this, a user's Podman and its containers end with the login.
+  as_user loginctl enable-linger
   as_user systemctl $scope start podman.socket
   as_user 'podman info --format "{{.Version.Version}} {{.Host.CgroupsVersion}} {{.Host.CgroupManager}} {{.Host.Security.Rootless}}"' |
     tee /dev/stderr | grep " v2 systemd $is_rootless$"
