@@ -37,3 +37,14 @@ test('needs about ten requests after a compaction and never returns a compacted 
   expect(oldest).toBeLessThan(61_234 + 200);
   expect(specChanged.length).toBeLessThan(12);
 });
+
+test.each([0, 1, 60])('finds all of the %i revisions after a restart that skipped trillions', async (count) => {
+  const first = 6_000_000_000_000;
+  const { transport, specChanged } = serverFrom(first);
+  expect(await oldestRevision(transport, first + count, signal)).toBe(first);
+  expect(specChanged.length).toBeLessThan(20);
+});
+
+test('finds the revisions of a small cluster that was compacted', async () => {
+  expect(await oldestRevision(serverFrom(120).transport, 180, signal)).toBe(120);
+});

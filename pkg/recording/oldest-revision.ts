@@ -1,11 +1,11 @@
 import { getJson } from './get-json.ts';
 import type { Transport } from '../client/transport.ts';
 
-/** The maximum number of binary search steps. */
-const requestsMax = 24;
+/** How far the first step goes back. A restart can skip trillions of revisions, so halving alone would take long. */
+const firstReach = 2 ** 16;
 
-/** The search stops when the range is this small. */
-const closeEnough = 200;
+/** The search may miss one percent of the available revisions, and never more than this. */
+const missedMax = 200;
 
 /**
  * Finds the oldest revision that the server can still list at, by binary search below `latest`. API servers compact
@@ -23,11 +23,13 @@ export async function oldestRevision(
   };
   // A new cluster has not compacted anything yet.
   if (await isAvailable(1)) return 1;
-  let [gone, there] = [1, latest];
-  for (let i = 0; i < requestsMax && there - gone > closeEnough; i++) {
-    const middle = Math.floor((gone + there) / 2);
-    if (await isAvailable(middle)) there = middle;
+  let gone = 1;
+  let available = latest;
+  const isCloseEnough = (): boolean => available - gone <= 1 + Math.min(missedMax, (latest - available) / 100);
+  for (let reach = firstReach; !isCloseEnough(); reach *= 2) {
+    const middle = Math.max(available - reach, Math.floor((gone + available) / 2));
+    if (await isAvailable(middle)) available = middle;
     else gone = middle;
   }
-  return there;
+  return available;
 }
