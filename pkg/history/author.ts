@@ -108,6 +108,25 @@ function nodeName(id: ObjectId, user: string, object: ApiObject): string {
   return partsOf(id).resource === 'nodes' ? partsOf(id).name : nodeOf(object) || 'kubelet';
 }
 
+/** A rollback writes below the API server, so it is recognized by objects that return to an earlier state. */
+export const rollback: Author = { role: 'server', name: 'Rollback' };
+
+const unknownAuthor: Author = { role: 'server', name: '' };
+
+/** Reports whether an update has undone something that the API server only ever increases. */
+function isReverted({ metadata: was }: ApiObject, { metadata: is }: ApiObject): boolean {
+  if (was.uid !== is.uid) return false;
+  if ((is.generation ?? 0) < (was.generation ?? 0)) return true;
+  const keyOf = ({ manager, operation, subresource }: ManagedFieldsEntry): string =>
+    [manager, operation, subresource].join();
+  const times = new Map(was.managedFields?.map((entry) => [keyOf(entry), entry.time ?? '']));
+  return (is.managedFields ?? []).some((entry) => entry.time && entry.time < (times.get(keyOf(entry)) ?? ''));
+}
+
+/** Reports whether an object was written again after its creation. Its last manager then need not be its creator. */
+const wasUpdated = ({ metadata }: ApiObject): boolean =>
+  (metadata.managedFields ?? []).some(({ subresource }) => subresource === 'status');
+
 /**
  * Determines who made a change: from `writer` if the server reported it, and otherwise from `managedFields`. Bindings
  * and deletions leave no entry there, so a binding is attributed to the scheduler and the removal of a terminating pod
@@ -120,6 +139,10 @@ export function authorOf(
   writer?: Writer,
 ): Author {
   const object = (after ?? before) as ApiObject;
+  if (writer === undefined && after !== undefined) {
+    if (before === undefined && wasUpdated(after)) return unknownAuthor;
+    if (before !== undefined && isReverted(before, after)) return rollback;
+  }
   const hint: Hint | undefined = writer
     ? { agent: writer.agent, user: writer.user, subresource: '' }
     : after && (lastManager(before, after) ?? sameManager(before, after));
@@ -128,7 +151,7 @@ export function authorOf(
       return { role: 'scheduler', name: 'Scheduler' };
     if (partsOf(id).resource === 'pods' && before?.metadata.deletionTimestamp !== undefined && nodeOf(before) !== '')
       return { role: 'node', name: nodeOf(before) };
-    return { role: 'server', name: '' };
+    return unknownAuthor;
   }
   const { agent, user } = hint;
   if (user.startsWith('system:node:') || agent === 'kubelet') return { role: 'node', name: nodeName(id, user, object) };

@@ -102,3 +102,40 @@ describe('History', () => {
     expect(times.at(-1)).toBe(4900);
   });
 });
+
+describe('a rollback, which writes below the API server', () => {
+  const id = 'deployments.apps/default/web';
+  const web = (revision: number, generation: number): ApiObject => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: {
+      name: 'web',
+      uid: 'web',
+      generation,
+      resourceVersion: String(revision),
+      managedFields: [{ manager: 'kube-controller-manager', subresource: 'status', time: '2026-12-24T12:00:00Z' }],
+    },
+  });
+
+  test('is the author of an object that returns, and of an update that is undone', () => {
+    const history = new History();
+    history.addInitial([[id, web(1, 2)]]);
+    history.add({ revision: 2, at: 1000, id });
+    history.add({ revision: 3, at: 2000, id, after: web(3, 2) });
+    history.add({ revision: 4, at: 3000, id, after: web(4, 1) });
+    expect(history.changes.map(({ author }) => author.name)).toEqual(['', 'Rollback', 'Rollback']);
+  });
+
+  test('does not make the last manager the creator if the deletion is not in the history', () => {
+    const history = new History();
+    history.add({ revision: 3, at: 2000, id, after: web(3, 2) });
+    expect(history.changes[0]?.author).toEqual({ role: 'server', name: '' });
+  });
+
+  test('leaves the times in order if one watch is late', () => {
+    const history = new History();
+    history.add({ revision: 5, at: 1000, id, after: web(5, 1) });
+    history.add({ revision: 3, at: 9000, id: `${id}-2`, after: web(3, 1) });
+    expect(history.changes.map(({ at }) => at)).toEqual([1000, 1000]);
+  });
+});

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../client/resource.ts';
 import type { Change, ObjectId, Writer } from './change.ts';
-import { authorOf } from './author.ts';
+import { authorOf, rollback } from './author.ts';
 import { estimateTimes, managedFieldsTime } from './estimate-times.ts';
 import { ClusterState } from './cluster-state.ts';
 
@@ -30,6 +30,8 @@ export class History {
   #start = new ClusterState();
   readonly #latest = new Map<ObjectId, ApiObject>();
   readonly #writers = new Map<number, Writer>();
+  /** The UIDs of deleted objects. Only a rollback brings one back. */
+  readonly #deletedUids = new Set<string | undefined>();
   /** Revisions whose time is an estimate. */
   readonly #estimated = new Set<number>();
   /** The most recently requested state, and the number of changes applied to it. */
@@ -69,6 +71,7 @@ export class History {
     this.#changes = [];
     this.#start = new ClusterState();
     this.#latest.clear();
+    this.#deletedUids.clear();
     this.addInitial(initial);
     for (const change of all) this.add(change);
     this.estimateTimes();
@@ -88,16 +91,19 @@ export class History {
     if (index < this.#currentCount) this.stateAfter(index);
     const writer = this.#writers.get(revision);
     const earliest = this.#changes[index - 1]?.at ?? 0;
+    const latest = this.#changes[index]?.at ?? Infinity;
     if (writer === undefined && change.at === undefined) this.#estimated.add(revision);
     const verb = after === undefined ? 'delete' : before === undefined ? 'create' : 'update';
+    if (verb === 'delete' && before?.metadata.uid !== undefined) this.#deletedUids.add(before.metadata.uid);
+    const isRestored = after !== undefined && this.#deletedUids.delete(after.metadata.uid);
     this.#changes.splice(index, 0, {
       revision,
-      at: Math.max(earliest, writer?.at ?? change.at ?? managedFieldsTime(after)),
+      at: Math.max(earliest, Math.min(latest, writer?.at ?? change.at ?? managedFieldsTime(after))),
       id,
       verb,
       ...(before !== undefined && { before }),
       ...(after !== undefined && { after }),
-      author: authorOf(id, before, after, writer),
+      author: isRestored ? rollback : authorOf(id, before, after, writer),
     });
     if (this.#changes.length > changesMax) this.#dropOldest(changesMax / 10);
     this.version += 1;
@@ -163,7 +169,8 @@ export class History {
   #dropOldest(count: number): void {
     this.#hasDropped = true;
     this.#start = this.stateAfter(count);
-    for (const { revision } of this.#changes.splice(0, count)) {
+    for (const { revision, verb, before } of this.#changes.splice(0, count)) {
+      if (verb === 'delete') this.#deletedUids.delete(before?.metadata.uid);
       this.#writers.delete(revision);
       this.#estimated.delete(revision);
     }

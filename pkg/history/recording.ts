@@ -12,11 +12,25 @@ const format = 'coxswain recording';
 /** Increment it when a change makes the files unreadable for the releases since 1.36.0. */
 const formatVersion = 1;
 
+/** What the recorder could not see. */
+export interface Coverage {
+  /** Time ranges in which changes may have been missed. */
+  readonly gaps: readonly (readonly [number, number])[];
+  /** True if the server had compacted the changes before the first one. */
+  readonly isCompacted: boolean;
+  /** The resources that the user could not list. */
+  readonly forbidden: readonly string[];
+  /** Set if only this namespace was loaded. */
+  readonly namespace?: string | undefined;
+}
+
 export interface RecordingTitle {
   /** A title such as the name of a test. May be empty. */
   readonly title: string;
   /** The end of the recording, on the API server's clock. */
   readonly savedAt: number;
+  /** Absent if nothing is known to be missing. */
+  readonly coverage?: Coverage | undefined;
 }
 
 /**
@@ -45,7 +59,7 @@ interface RecordingFile extends RecordingTitle {
 const isSecret = (id: ObjectId): boolean => partsOf(id).resource === 'secrets';
 
 /** Serializes a history as the text of a recording. People share these, so it hides what can be a credential. */
-export function recordingText(history: History, steps: Steps, { title, savedAt }: RecordingTitle): string {
+export function recordingText(history: History, steps: Steps, about: RecordingTitle): string {
   const mask = new ValueMask();
   const start = [...history.stateAfter(0)]
     .filter(([id]) => !isSecret(id))
@@ -60,7 +74,7 @@ export function recordingText(history: History, steps: Steps, { title, savedAt }
       return writer === undefined ? row : [...row, writer.user, writer.agent];
     });
   const reuse = steps.all.filter(({ object = '' }) => !isSecret(object));
-  const file: RecordingFile = { format, version: formatVersion, title, savedAt, start, changes, steps: reuse };
+  const file: RecordingFile = { format, version: formatVersion, ...about, start, changes, steps: reuse };
   return JSON.stringify(file);
 }
 
@@ -83,7 +97,7 @@ function parsed(text: string): RecordingFile {
 
 /** Loads a recording into an empty history. Throws RecordingError. */
 export function readRecording(text: string, history: History, steps: Steps): RecordingTitle {
-  const { title, savedAt, start, changes, steps: known } = parsed(text);
+  const { title, savedAt, coverage, start, changes, steps: known } = parsed(text);
   try {
     history.addInitial(start);
     const latest = new Map<ObjectId, unknown>(start);
@@ -98,5 +112,5 @@ export function readRecording(text: string, history: History, steps: Steps): Rec
   } catch (cause) {
     throw new RecordingError('damaged', 'the recording is corrupt', { cause });
   }
-  return { title: String(title ?? ''), savedAt: Number(savedAt) };
+  return { title: String(title ?? ''), savedAt: Number(savedAt), ...(coverage && { coverage }) };
 }

@@ -16,6 +16,9 @@ const flagAlone = new RegExp(`^-[\\w-]*${credentialName}$`, 'i');
 /** `postgres://user:VALUE@host`. */
 const passwordInUrl = /(:\/\/[^\s:/@]*:)([^\s/@]+)(?=@)/g;
 
+/** Reports whether a text contains a placeholder, so that its real value is unknown. */
+export const isMasked = (text: string): boolean => /\*\*\*\d/.test(text);
+
 /**
  * Hides the values in objects that can be credentials. Equal values get the same number, so a diff still shows which
  * ones changed.
