@@ -1,4 +1,5 @@
 import type { EnvVar } from '../../generated/types/core-v1.ts';
+import { isMasked } from '../../history/value-mask.ts';
 import { entryOf, type DataEntry, type DataReference, type Flaw, type Related } from '../model/related.ts';
 import type { Cause } from './failure.ts';
 import { referenceName, type ContainerSpec } from './mounts.ts';
@@ -35,11 +36,12 @@ export function expanded(text: string, variables: readonly Variable[]): string {
 }
 
 function variableOf({ name, value = '', valueFrom }: EnvVar, earlier: readonly Variable[], read: Reader): Variable {
+  const unknown = { name, text: undefined, flaw: undefined };
+  if (isMasked(value)) return unknown;
   if (valueFrom === undefined) {
     const text = expanded(value, earlier);
     return text.includes('$_') ? { name, text, flaw: entryOf(value).flaw } : { name, ...entryOf(text) };
   }
-  const unknown = { name, text: undefined, flaw: undefined };
   const { secretKeyRef, configMapKeyRef } = valueFrom;
   const reference = secretKeyRef ?? configMapKeyRef;
   if (reference === undefined) return unknown;

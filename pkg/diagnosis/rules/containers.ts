@@ -1,5 +1,6 @@
 import { isPodTerminal, isSidecar, podCondition } from '../../api/pod.ts';
 import type { Container, ContainerStateTerminated, ContainerStatus } from '../../generated/types/core-v1.ts';
+import { isMasked } from '../../history/value-mask.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
 import { isRecent, text, timeOf, type Context, type PodOfWorkload } from './problem.ts';
@@ -51,11 +52,17 @@ export const containerPatch = ({ spec, isInit }: ContainerView, fields: object):
 
 export const commandLine = ({ command = [], args = [] }: Container): string => [...command, ...args].join(' ');
 
+const settingsOf = (container: Container): readonly string[] => [
+  commandLine(container),
+  ...(container.env ?? []).map(({ value = '' }) => value),
+];
+
+/** Reports whether a recording hides a part of a container's command or environment, which can name any port. */
+export const hasMaskedSettings = (container: Container): boolean => settingsOf(container).some(isMasked);
+
 /** Reports whether a port number appears in a container's command or environment, so that it may be listening there. */
 export const mentionsPort = (container: Container, port: number): boolean =>
-  [commandLine(container), ...(container.env ?? []).map(({ value = '' }) => value)].some((words) =>
-    words.split(/\D+/).includes(String(port)),
-  );
+  hasMaskedSettings(container) || settingsOf(container).some((words) => words.split(/\D+/).includes(String(port)));
 
 export function runTimeMs({ startedAt, finishedAt }: ContainerStateTerminated): number | undefined {
   const [from, to] = [timeOf(startedAt), timeOf(finishedAt)];

@@ -2,7 +2,7 @@ import { checkDns1123Subdomain } from '../../api/names.ts';
 import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuantity } from '../../api/quantity.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
-import type { ResourceQuota } from '../../generated/types/core-v1.ts';
+import type { Container, ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { Condition } from '../../generated/types/meta-v1.ts';
 import type { ClusterState } from '../../history/cluster-state.ts';
 import { eventsAbout, lastSeen } from '../model/events-about.ts';
@@ -11,7 +11,7 @@ import { lookup } from '../model/lookup.ts';
 import type { PodOwner } from '../model/owners.ts';
 import { relatedResources } from '../model/related.ts';
 import type { Workload } from '../model/workloads.ts';
-import { describeCommand, setResourcesCommand } from './commands.ts';
+import { describeCommand, setResourcesCommand, type ResourceChange } from './commands.ts';
 import { activePods } from './containers.ts';
 import { jobOutcome, jobsOf } from './jobs.ts';
 import { kubectlCommand } from './kubectl-command.ts';
@@ -113,16 +113,38 @@ function exceededQuota(message: string, workload: Workload): Cause | undefined {
 
 const defaultAmounts: Readonly<Record<string, string>> = { cpu: '100m', memory: '128Mi' };
 
+/** Returns amounts for the required requests and limits that a container lacks. */
+function missingAmounts(
+  { name, resources: { requests = {}, limits = {} } = {} }: Container,
+  requiredRequests: readonly string[],
+  requiredLimits: readonly string[],
+): ResourceChange | undefined {
+  // A request defaults to its limit, and a limit must not be below its request.
+  const newRequests = requiredRequests.filter((resource) => !(resource in requests) && !(resource in limits));
+  const newLimits = requiredLimits.filter((resource) => !(resource in limits));
+  if (newRequests.length + newLimits.length === 0) return undefined;
+  const amounts = (resources: readonly string[]): Record<string, string> =>
+    Object.fromEntries(resources.map((resource) => [resource, requests[resource] ?? defaultAmounts[resource] ?? '']));
+  return {
+    name,
+    resources: {
+      ...(newRequests.length > 0 && { requests: amounts(newRequests) }),
+      ...(newLimits.length > 0 && { limits: amounts(newLimits) }),
+    },
+  };
+}
+
 /** A quota on CPU or memory requires every container to specify that resource. */
 function unspecifiedResources(message: string, workload: Workload): Cause | undefined {
   const [, quota, list = ''] = /failed quota: (\S+): must specify (.+)$/.exec(message) ?? [];
   if (quota === undefined) return undefined;
   const names = [...list.matchAll(/\b(?:(limits|requests)\.)?(cpu|memory)\b/g)];
-  const flags = ['requests', 'limits'].flatMap((field) => {
-    const resources = new Set(names.filter(([, given = 'requests']) => given === field).map(([, , name = '']) => name));
-    const amounts = [...resources].map((name) => `${name}=${defaultAmounts[name]}`);
-    return amounts.length === 0 ? [] : [[field, amounts.join(',')] as const];
-  });
+  const required = (field: string): readonly string[] =>
+    names.filter(([, prefix = 'requests']) => prefix === field).map(([, , name = '']) => name);
+  const { containers = [], initContainers = [] } = (workload.object as PodOwner).spec?.template?.spec ?? {};
+  const changes = [...initContainers, ...containers].flatMap(
+    (container) => missingAmounts(container, required('requests'), required('limits')) ?? [],
+  );
   return {
     cause: 'quota',
     ...summary(
@@ -134,7 +156,7 @@ function unspecifiedResources(message: string, workload: Workload): Cause | unde
       'Set them on every container, or add a LimitRange with defaults.',
       '모든 컨테이너에 설정하거나, 기본값이 있는 리밋레인지를 추가하세요.',
     ),
-    suggestion: flags.length > 0 ? setResourcesCommand(workload, Object.fromEntries(flags)) : undefined,
+    suggestion: setResourcesCommand(workload, changes),
     nextStep: describeCommand(`resourcequotas/${workload.namespace}/${quota}`),
   };
 }

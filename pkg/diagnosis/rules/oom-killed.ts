@@ -32,7 +32,9 @@ function tinyLimit(workload: Workload): Problem | undefined {
         'A quantity without a unit is in bytes, and `m` means a thousandth. Use `Mi` for mebibytes.',
         '단위가 없는 수량은 바이트이고 `m`은 1000분의 1입니다. 메비바이트에는 `Mi`를 쓰세요.',
       ),
-      suggestion: amount && setResourcesCommand(workload, { containers: spec.name, limits: `memory=${amount}Mi` }),
+      suggestion:
+        amount &&
+        setResourcesCommand(workload, [{ name: spec.name, resources: { limits: { memory: `${amount}Mi` } } }]),
       nextStep: describeCommand(pod.id),
       message: '',
     };
@@ -113,6 +115,6 @@ export const oomKilled: WorkloadRule = (workload, context) => {
       ),
       availabilityNote(workload, pod),
     ),
-    suggestion: setResourcesCommand(workload, { containers: spec.name, limits: `memory=${doubled}` }),
+    suggestion: setResourcesCommand(workload, [{ name: spec.name, resources: { limits: { memory: doubled } } }]),
   };
 };

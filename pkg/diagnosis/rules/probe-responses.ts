@@ -25,7 +25,10 @@ function unknownPath(
     );
   const other = env.find(
     ({ name, text: value }) =>
-      /^(MANAGEMENT|HEALTH|ADMIN)\w*PORT$/.test(name) && typeof port === 'number' && value !== String(port),
+      /^(MANAGEMENT|HEALTH|ADMIN)\w*PORT$/.test(name) &&
+      typeof port === 'number' &&
+      value !== undefined &&
+      value !== String(port),
   );
   if (other !== undefined)
     return text(

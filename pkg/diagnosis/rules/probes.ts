@@ -16,6 +16,7 @@ import {
   activeContainers,
   containerName,
   containerPatch,
+  hasMaskedSettings,
   mentionsPort,
   runTimeMs,
   unexpectedExit,
@@ -262,6 +263,7 @@ function patchFor(failed: FailedProbe): object | undefined {
   if (wrongAddress(failed) ?? failed.rejection) return undefined;
   if (!hasWrongPort(failed)) {
     if (kind === 'readiness' || !isRefused(failed) || probe.exec !== undefined) return undefined;
+    if (hasMaskedSettings(view.spec)) return undefined;
     return containerPatch(view, {
       startupProbe: { httpGet, tcpSocket, grpc, periodSeconds: 5, failureThreshold: 120 },
     });

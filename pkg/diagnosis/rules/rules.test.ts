@@ -177,7 +177,20 @@ describe('an unschedulable pod', () => {
     const { sentence, suggestion, reasoning } = only({ pod: unscheduled() });
     expect(sentence.en).toBe('Unschedulable: insufficient cpu');
     expect(reasoning.en).toContain('The pod requests 6 CPU. No eligible node has more than 4 CPU free.');
-    expect(suggestion).toBe('kubectl set resources deployment/web --requests=cpu=2 --namespace=default');
+    expect(suggestion).toBe(
+      'kubectl set resources deployment/web --containers=nginx --requests=cpu=2 --namespace=default',
+    );
+  });
+
+  test('whose init container requests too much gets a patch for that container alone', () => {
+    const spec = {
+      initContainers: [{ name: 'migrate', resources: { requests: { memory: '900Gi' } } }],
+      containers: [{ name: 'nginx', resources: { requests: { memory: '64Mi' } } }],
+    };
+    const patch = { initContainers: [{ name: 'migrate', resources: { requests: { memory: '4Gi' } } }] };
+    expect(only({ spec, pod: { ...unscheduled(), spec } }).suggestion).toBe(
+      `kubectl patch deployment/web --patch='${JSON.stringify({ spec: { template: { spec: patch } } })}' --namespace=default`,
+    );
   });
 
   test('with a missing PersistentVolumeClaim names the claim', () => {
@@ -295,12 +308,20 @@ describe('missing configuration', () => {
 });
 
 describe('rejected pods', () => {
-  const rejected = (message: string): Given => ({
+  const rejected = (message: string, containers: readonly Fields[] = [{ name: 'nginx' }]): Given => ({
     replicas: 3,
     deployment: {
-      spec: { replicas: 3 },
+      spec: { replicas: 3, template: { spec: { containers } } },
       status: { conditions: [{ type: 'ReplicaFailure', status: 'True', message }] },
     },
+  });
+
+  test('the containers that already have the required amounts keep them', () => {
+    const message = 'pods "web-1-b" is forbidden: failed quota: small: must specify requests.cpu for: proxy';
+    const containers = [{ name: 'nginx', resources: { requests: { cpu: '2' } } }, { name: 'proxy' }];
+    expect(only(rejected(message, containers)).suggestion).toBe(
+      'kubectl set resources deployment/web --containers=proxy --requests=cpu=100m --namespace=default',
+    );
   });
 
   test('an exceeded quota is raised for all missing pods', () => {
@@ -331,7 +352,7 @@ describe('rejected pods', () => {
     const message =
       'pods "web-1-b" is forbidden: failed quota: small: must specify limits.memory for: nginx; requests.cpu for: nginx';
     expect(only(rejected(message)).suggestion).toBe(
-      'kubectl set resources deployment/web --requests=cpu=100m --limits=memory=128Mi --namespace=default',
+      'kubectl set resources deployment/web --containers=nginx --requests=cpu=100m --limits=memory=128Mi --namespace=default',
     );
   });
 });

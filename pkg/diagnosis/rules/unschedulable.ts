@@ -15,11 +15,12 @@ import {
   type Filter,
 } from '../placement/filters.ts';
 import { requestOrigin, similarLabel, similarToleration, unmetConstraint } from '../placement/near-misses.ts';
-import { smallerRequest } from '../placement/smaller-request.ts';
-import { describeCommand, patchTemplateCommand, setResourcesCommand } from './commands.ts';
+import { smallerRequest, type SmallerRequest } from '../placement/smaller-request.ts';
+import { describeCommand, patchTemplateCommand, resizeCommand, setResourcesCommand } from './commands.ts';
 import { activePods } from './containers.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import {
+  codeList,
   hasLasted,
   joined,
   podFields,
@@ -60,14 +61,36 @@ const lowerRequests = text(
   '스케줄링은 사용량이 아닌 요청량을 기준으로 합니다. 요청을 낮추거나 노드를 추가하세요.',
 );
 
+function lowerRequestCommand(
+  workload: Workload,
+  pod: PodOfWorkload,
+  resource: string,
+  { amount, containers }: SmallerRequest,
+): string | undefined {
+  const amounts = { [resource]: amount };
+  const isBare = workload.kind === 'Pod';
+  // A resize must keep the pod's QoS class.
+  const limits = isBare && pod.pod.status?.qosClass === 'Guaranteed' && { limits: amounts };
+  const changes = containers.map(({ name }) => ({ name, resources: { requests: amounts, ...limits } }));
+  return isBare ? resizeCommand(pod, changes) : setResourcesCommand(workload, changes);
+}
+
+function fittingRequestText({ amount, containers }: SmallerRequest): Text {
+  const names = codeList(containers.map(({ name }) => name));
+  return text(
+    `The pod fits if you recreate it with a request of \`${amount}\` for ${names}.`,
+    `${names}의 요청을 \`${amount}\` 값으로 낮춰 파드를 다시 만들면 배치됩니다.`,
+  );
+}
+
 function insufficient({ workload, pod, node }: Candidate, context: Context): Explanation {
   const eligible = context.nodes.filter((one) =>
     failedFilters(one, pod.pod, context).every((filter) => filter === 'NodeResourcesFit'),
   );
   const [resource = 'cpu', ...others] = insufficientResources(node, pod.pod, context);
   const free = amountText(resource, Math.max(0, ...eligible.map((one) => freeOn(one, resource, context))));
-  const canResize = others.length === 0 && pod.pod.spec?.containers.length === 1;
-  const amount = canResize ? smallerRequest(resource, workload, eligible, context) : undefined;
+  const smaller = others.length === 0 ? smallerRequest(resource, workload, pod.pod, eligible, context) : undefined;
+  const command = smaller && lowerRequestCommand(workload, pod, resource, smaller);
   return explanation(
     shortage([resource, ...others].join(', ')),
     joined(
@@ -80,8 +103,9 @@ function insufficient({ workload, pod, node }: Candidate, context: Context): Exp
             '이 리소스를 제공하는 노드가 없습니다. 디바이스 플러그인이 실행 중인지 확인하세요.',
           )
         : lowerRequests,
+      command === undefined && smaller && fittingRequestText(smaller),
     ),
-    amount && setResourcesCommand(workload, { requests: `${resource}=${amount}` }),
+    command,
   );
 }
 
