@@ -1,3 +1,4 @@
+import { quantityToNumber } from '../../api/quantity.ts';
 import type { PodView } from '../../diagnosis/model/pod-view.ts';
 import type { ConfigMap, Container } from '../../generated/types/core-v1.ts';
 import { isReady, lessonPods, type LessonState, podsOf } from './lesson-state.ts';
@@ -18,6 +19,13 @@ export const runsImage = (pod: PodView, name: string, tag = /^/): boolean =>
       /^(?:[\w.-]+\.\w+\/(?:docker\/)?)?(?:library\/)?([^:@]+)(?::([^@]+))?/.exec(container.image ?? '') ?? [];
     const command = commandOf(container);
     return repository === name && tag.test(version) && (command === '' || command.includes(name));
+  });
+
+/** Reports whether a pod may use more memory than `amount`. With too little, it is still Ready between its crashes. */
+export const mayUseMoreMemory = (pod: PodView, amount: string): boolean =>
+  containersOf(pod).every(({ resources }) => {
+    const limit = resources?.limits?.['memory'];
+    return limit === undefined || quantityToNumber(limit) > quantityToNumber(amount);
   });
 
 export const probesPort80 = (pod: PodView): boolean =>

@@ -34,5 +34,6 @@ export async function findLocation(
       ko: `실습이 만들지 않은 \`${namespace}\` 네임스페이스가 있습니다. 누구의 것인지 확인하고, 필요 없으면 삭제하세요.`,
     });
   const { annotations = {} } = metadata;
-  return { namespace, node: annotations[nodeAnnotation] ?? '', isPrepared: !(preparingAnnotation in annotations) };
+  const isPrepared = !(preparingAnnotation in annotations) && metadata.deletionTimestamp === undefined;
+  return { namespace, node: annotations[nodeAnnotation] ?? '', isPrepared };
 }

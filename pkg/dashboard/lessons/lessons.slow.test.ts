@@ -6,7 +6,7 @@ import type { Kubectl } from './lesson-kubectl.ts';
 import { namespaceOf, withNode } from './lesson.ts';
 import { lessons } from './lessons.ts';
 import { LessonCluster } from './testing/lesson-cluster.ts';
-import { solutions, type Step, wrongSolutions } from './testing/solutions.ts';
+import { genericAttempts, solutions, type Step, wrongSolutions } from './testing/solutions.ts';
 
 const minuteMs = 60_000;
 const everything = 'all,pvc,configmaps,resourcequotas,pdb,hpa,roles,rolebindings';
@@ -40,17 +40,18 @@ const cases = (attempts: readonly (readonly Step[])[] = []) =>
 describe.each(lessons)('$id', (lesson) => {
   const kubectl: Kubectl = (args, input) => fixture.kubectl(lesson)(args, input);
   /** Starts the lesson, verifies that waiting does not solve it, and runs the steps. */
-  const attempt = async (steps: readonly Step[]): Promise<StartedLesson> => {
+  const attempt = async (steps: readonly Step[]): Promise<StartedLesson & { readonly since: number }> => {
     const started = await startLesson(lesson, kubectl);
     await fixture.cluster.plane.advance(minuteMs);
     expect(await fixture.isSolved(lesson, started)).toBe(false);
+    const since = await fixture.revision();
     for (const step of steps) {
       const input = typeof step === 'string' ? '' : step.input;
       const { code, err } = await kubectl(argumentsOf(withNode(lineOf(step), started.node)), input);
       if (code !== 0) throw new Error(`${lineOf(step)}: ${err}`);
       await fixture.cluster.plane.advance(2000);
     }
-    return started;
+    return { ...started, since };
   };
   afterEach(() => cleanUpLesson(lesson, kubectl));
 
@@ -58,8 +59,12 @@ describe.each(lessons)('$id', (lesson) => {
     expect(await fixture.becomesSolved(lesson, await attempt(steps), 5 * minuteMs)).toBe(true);
   });
 
-  test.each(cases(wrongSolutions[lesson.id]))('is not solved by $commands', async ({ steps }) => {
-    expect(await fixture.becomesSolved(lesson, await attempt(steps), minuteMs)).toBe(false);
+  const wrongAttempts = [...(wrongSolutions[lesson.id] ?? []), ...genericAttempts(lesson)];
+  test.each(cases(wrongAttempts))('is at no moment solved by $commands', async ({ steps }) => {
+    const started = await attempt(steps);
+    await fixture.cluster.plane.advance(minuteMs);
+    expect(await fixture.isSolved(lesson, started)).toBe(false);
+    expect(await fixture.wasEverSolved(lesson, started, started.since)).toBe(false);
   });
 
   test('is not solved by deleting everything, and leaves nothing behind', async () => {

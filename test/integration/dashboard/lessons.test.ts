@@ -60,6 +60,7 @@ test('remembers solved lessons, and resumes a lesson after a reload', async () =
 
 test("asks before the cleanup deletes the user's changes", async () => {
   await drawer().getByRole('button', { name: 'Scale a Deployment' }).click();
+  await drawer().getByText('Solved').waitFor();
   await drawer().getByRole('button', { name: 'End and clean up' }).click();
   const question = drawer().getByRole('alert');
   expect(await question.textContent()).toMatch(/deployment\/web/);
@@ -67,10 +68,25 @@ test("asks before the cleanup deletes the user's changes", async () => {
   await drawer().getByRole('button', { name: 'End and clean up' }).click();
   await question.getByRole('button', { name: 'Delete' }).click();
   await drawer().getByRole('button', { name: 'Start', exact: true }).waitFor({ timeout: 60_000 });
+  expect(await drawer().getByText('Solved').count()).toBe(0);
   const { body } = await plane
     .transport('kubernetes-admin', 'system:masters')
     .send({ method: 'GET', path: '/api/v1/namespaces', headers: {}, signal: AbortSignal.timeout(10_000) });
   let text = '';
   for await (const part of body) text += String(part);
   expect(text).not.toContain('lesson-');
+});
+
+test('deleting the stuck pod does not solve a rollback', async () => {
+  await drawer().getByRole('button', { name: 'All lessons' }).click();
+  await drawer().getByRole('button', { name: 'Roll back a Deployment' }).click();
+  await drawer().getByRole('button', { name: 'Start', exact: true, disabled: false }).click();
+  await page.locator('#term .xterm-rows').getByText('(lesson-undo)').waitFor();
+  const stuck = page.locator('.pod.failing[aria-label]');
+  const [name] = ((await stuck.getAttribute('aria-label')) ?? '').split(',');
+  await runCommand(page, `kubectl delete pod ${name}`, /deleted/);
+  await stuck.and(page.locator(`:not([aria-label^="${name}"])`)).waitFor();
+  expect(await drawer().getByText('Solved').count()).toBe(0);
+  await runCommand(page, 'kubectl rollout undo deployment/web', /rolled back/);
+  await drawer().getByText('Solved').waitFor();
 });

@@ -14,9 +14,14 @@ export async function isSolved(lesson: Lesson, location: LessonLocation, kubectl
   const { items } = JSON.parse(await runOrThrow(kubectl, ['get', names.join(), '-A', '-o', 'json'])) as {
     readonly items: readonly ApiObject[];
   };
+  const outputs = await queryOutputs(lesson, location, kubectl);
+  return lesson.check({ ...location, model: modelOf(worldOf(items)), outputs });
+}
+
+export async function queryOutputs(lesson: Lesson, location: LessonLocation, kubectl: Kubectl): Promise<string[]> {
   const outputs: string[] = [];
   for (const args of queryArguments(lesson.queries, location)) outputs.push((await kubectl(args)).out);
-  return lesson.check({ ...location, model: modelOf(worldOf(items)), outputs });
+  return outputs;
 }
 
 function worldOf(items: readonly ApiObject[]): ClusterState {

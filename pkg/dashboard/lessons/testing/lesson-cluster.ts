@@ -1,9 +1,13 @@
 import { VirtualClock } from '../../../base/clock.ts';
+import type { Transport } from '../../../client/transport.ts';
+import { modelOf } from '../../../diagnosis/model/model.ts';
+import { History } from '../../../history/history.ts';
+import { latestRevision, readHistory } from '../../../recording/read-history.ts';
 import { type TestCluster, startTestCluster } from '../../../simulator/testing/test-cluster.ts';
 import type { StartedLesson } from '../start-lesson.ts';
 import type { Kubectl } from '../lesson-kubectl.ts';
 import { namespaceOf, type Lesson } from '../lesson.ts';
-import { isSolved } from './is-solved.ts';
+import { isSolved, queryOutputs } from './is-solved.ts';
 
 const stepMs = 1000;
 
@@ -39,6 +43,25 @@ export class LessonCluster {
 
   isSolved(lesson: Lesson, started: StartedLesson): Promise<boolean> {
     return isSolved(lesson, started, this.kubectl(lesson));
+  }
+
+  revision(): Promise<number> {
+    return latestRevision(this.#transport(), AbortSignal.timeout(10_000));
+  }
+
+  /** Reports whether the check passes at any revision after `since`, with the present output of its queries. */
+  async wasEverSolved(lesson: Lesson, started: StartedLesson, since: number): Promise<boolean> {
+    const history = new History();
+    await readHistory(this.#transport(), history, since);
+    const outputs = await queryOutputs(lesson, started, this.kubectl(lesson));
+    for (let count = 0; count <= history.changes.length; count++) {
+      if (lesson.check({ ...started, model: modelOf(history.stateAfter(count)), outputs })) return true;
+    }
+    return false;
+  }
+
+  #transport(): Transport {
+    return this.cluster.plane.transport('kubernetes-admin', 'system:masters');
   }
 
   /** Advances time until the lesson is solved or `withinMs` have passed. */

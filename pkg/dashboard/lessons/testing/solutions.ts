@@ -1,3 +1,5 @@
+import type { Lesson } from '../lesson.ts';
+
 /** A command line, optionally with standard input. */
 export type Step = string | { readonly line: string; readonly input: string };
 
@@ -210,7 +212,10 @@ export const wrongSolutions: Solutions = {
     ['kubectl set env deployment/prices CURRENCY-'],
     ['kubectl create configmap price-list --from-literal=CURRENCY=EUR'],
   ],
-  'small-memory': [['kubectl set image deployment/db postgres=nginx']],
+  'small-memory': [
+    ['kubectl set image deployment/db postgres=nginx'],
+    ['kubectl set resources deployment db --limits=cpu=1'],
+  ],
   'lying-probe': [[patchContainer('search', { readinessProbe: null })]],
   'wrong-selector': [fakeClient, ['kubectl run other --image=nginx --labels=app=card']],
   'no-endpoints': [fakeClient],
@@ -227,7 +232,12 @@ export const wrongSolutions: Solutions = {
     ['kubectl cordon {node}'],
     ['kubectl delete pdb vote', 'kubectl scale deployment vote --replicas=1', 'kubectl drain {node}'],
   ],
-  undo: [['kubectl rollout restart deployment/web'], ['kubectl set image deployment/web nginx=anything']],
+  undo: [
+    ['kubectl set image deployment/web nginx=anything'],
+    ['kubectl delete pods --field-selector=status.phase=Pending --wait=false'],
+    ['kubectl rollout pause deployment/web', 'kubectl delete pods --field-selector=status.phase=Pending --wait=false'],
+    ['kubectl delete replicasets --all --cascade=orphan'],
+  ],
   'endless-job': [['kubectl delete job import', 'kubectl create job import --image=busybox -- date']],
   suspended: [['kubectl create job once --from=cronjob/report']],
   autoscaler: [['kubectl set resources deployment busy --requests=memory=100Mi']],
@@ -240,3 +250,15 @@ export const wrongSolutions: Solutions = {
   'lost-quorum': [['kubectl create configmap decided --dry-run=server']],
   'restored-backup': [['kubectl create configmap kept']],
 };
+
+/** What users try on any broken Deployment: they delete its pods, restart it and scale it to zero. */
+export function genericAttempts({ setup = [] }: Lesson): readonly (readonly Step[])[] {
+  if (![setup].flat().join().includes('kind: Deployment')) return [];
+  return [
+    [
+      'kubectl delete pods --all --wait=false',
+      'kubectl rollout restart deployments',
+      'kubectl scale deployments --all --replicas=0',
+    ],
+  ];
+}

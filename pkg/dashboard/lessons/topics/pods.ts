@@ -1,5 +1,12 @@
 import type { Lesson } from '../lesson.ts';
-import { everyPod, containerCommandLine, probesPort80, requiresVariable, runsImage } from '../checks.ts';
+import {
+  everyPod,
+  mayUseMoreMemory,
+  containerCommandLine,
+  probesPort80,
+  requiresVariable,
+  runsImage,
+} from '../checks.ts';
 import { nginxDeployment } from './web.ts';
 
 const topic = 'pods';
@@ -168,7 +175,7 @@ spec:
         ko: '`kubectl set resources deployment db --limits=memory=256Mi`',
       },
     ],
-    check: (state) => everyPod(state, 'db', (pod) => runsImage(pod, 'postgres')),
+    check: (state) => everyPod(state, 'db', (pod) => runsImage(pod, 'postgres') && mayUseMoreMemory(pod, '16Mi')),
     summary: {
       en: 'A container that exceeds its CPU limit is throttled. One that exceeds its memory limit is killed.',
       ko: 'CPU 제한을 넘는 컨테이너는 스로틀링되고, 메모리 제한을 넘는 컨테이너는 강제로 종료됩니다.',

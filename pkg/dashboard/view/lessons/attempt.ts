@@ -24,6 +24,9 @@ const watchedKinds = new Set(watchedResources.map(({ kind }) => kind));
 /** The polling interval of an open lesson's queries. */
 const queryIntervalMs = 2000;
 
+/** How long a check must pass. A container that crashes is Ready for a moment after each start. */
+const settleMs = 2000;
+
 /** The state machine of one lesson in the sidebar. */
 export class Attempt {
   state: State = { kind: 'unknown' };
@@ -38,6 +41,8 @@ export class Attempt {
   #isSetupObserved = false;
   #outputs: readonly string[] = [];
   #queriedAt = 0;
+  #searchedAt = 0;
+  #passingSince: number | undefined;
 
   constructor(lesson: Lesson, store: Store, kubectl: Kubectl, onSolved: () => void) {
     this.lesson = lesson;
@@ -55,12 +60,7 @@ export class Attempt {
   start(): Promise<void> {
     return this.#confirmThen('start', async () => {
       this.#setState({ kind: 'starting' });
-      const started = await startLesson(this.lesson, this.#kubectl);
-      this.isSolved = false;
-      this.hints = 0;
-      this.#isSetupObserved = false;
-      this.#outputs = [];
-      return { kind: 'started', started };
+      return { kind: 'started', started: await startLesson(this.lesson, this.#kubectl) };
     });
   }
 
@@ -80,15 +80,34 @@ export class Attempt {
   /** Evaluates the lesson's check. It is called on every render. */
   check(): void {
     const { state, lesson } = this;
-    if (this.isSolved || state.kind !== 'started') return;
-    const { isNow, model } = this.#page.snapshot();
+    if (state.kind !== 'started') return;
+    const { isNow, isLoading, model } = this.#page.snapshot();
+    const isCurrent = isNow && !isLoading && this.#page.source.connection().lostSince === undefined;
+    const namespace = model.cluster.get(`namespaces//${state.started.namespace}`);
+    const isRemoved = namespace === undefined || namespace.metadata.deletionTimestamp !== undefined;
+    if (isCurrent && isRemoved) void this.#endIfRemoved();
+    if (this.isSolved) return;
     this.#isSetupObserved ||= isSetupObserved(state.started, this.#page.history.changes, watchedKinds);
-    if (!isNow || !this.#isSetupObserved) return;
-    void this.#runQueries(state.started);
-    if (!lesson.check({ ...state.started, model, outputs: this.#outputs })) return;
+    const canCheck = isCurrent && this.#isSetupObserved;
+    if (canCheck) void this.#runQueries(state.started);
+    if (!canCheck || !lesson.check({ ...state.started, model, outputs: this.#outputs })) {
+      this.#passingSince = undefined;
+      return;
+    }
+    this.#passingSince ??= Date.now();
+    if (Date.now() - this.#passingSince < settleMs) return;
     this.isSolved = true;
     this.#onSolved();
     this.#page.redraw();
+  }
+
+  /** Ends a lesson whose namespace a reset or a user has deleted. The watch may only be late, so this asks the server. */
+  async #endIfRemoved(): Promise<void> {
+    if (Date.now() - this.#searchedAt < queryIntervalMs) return;
+    this.#searchedAt = Date.now();
+    const { state } = this;
+    const stored = await this.#find().catch(() => state);
+    if (this.state === state && stored.kind === 'absent') this.#setState(stored);
   }
 
   async #runQueries(started: StartedLesson): Promise<void> {
@@ -128,6 +147,13 @@ export class Attempt {
 
   #setState(state: State): void {
     this.state = state;
+    if (this.started === undefined) {
+      this.isSolved = false;
+      this.hints = 0;
+      this.#isSetupObserved = false;
+      this.#outputs = [];
+      this.#passingSince = undefined;
+    }
     this.#page.redraw();
   }
 }

@@ -24,8 +24,8 @@ export const lessonLabels = {
     ko: ' 직접 쓰는 터미널에서는 먼저 입력하세요: `kubectl config set-context --current --namespace={namespace}`',
   },
   past: {
-    en: 'You are viewing the past. Select Live to continue the lesson.',
-    ko: '과거를 보고 있습니다. 실습을 계속하려면 실시간을 선택하세요.',
+    en: 'You are viewing the past. Select "Back to now" to continue the lesson.',
+    ko: '과거를 보고 있습니다. 실습을 계속하려면 "현재로 돌아가기"를 선택하세요.',
   },
   onNode: {
     en: 'Open a shell on the node with `coxswain shell {name}`, and run:',
