@@ -28,7 +28,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const site = findSite(__dirname);
   if (site === undefined)
     throw new Error(
-      `playground files not found in ${__dirname}; in a source checkout, build them with "npx tsx deploy/build/build-site.ts"`,
+      `playground files not found in ${__dirname}; in a source checkout, run "make playground", which builds them`,
     );
   const given = options.optional('port');
   const socket = await listen(given === undefined ? undefined : options.int('port'));

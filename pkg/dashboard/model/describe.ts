@@ -1,4 +1,5 @@
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
+import { rollback } from '../../history/author.ts';
 import { partsOf, type Change } from '../../history/change.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 import { describeDisruptionBudget, describeQuota, describeVolumeClaim } from './describe/storage-and-policy.ts';
@@ -40,7 +41,8 @@ const known = new WeakMap<Change, Description>();
 function described(change: Change): Description {
   return getOrCompute(known, change, () => {
     const { resource } = partsOf(change.id);
-    const description = describers[resource]?.(change) ?? describeGeneric(change);
+    const isRestored = change.author === rollback && change.verb === 'create' && resource !== 'events';
+    const description = (isRestored ? undefined : describers[resource]?.(change)) ?? describeGeneric(change);
     return routineResources.test(resource) ? routine(description) : description;
   });
 }

@@ -73,3 +73,18 @@ export function deletedPods({ labels, namespace }: Workload, changes: readonly C
       matchesLabels(wanted, before?.metadata.labels ?? {}),
   );
 }
+
+/** Returns the lines with which a container starts again. `kubectl logs` shows only the last run. */
+export function firstLinesOfRestarts(lines: readonly LogLine[]): ReadonlySet<LogLine> {
+  const containers = new Set<string>();
+  const runs = new Set<string>();
+  const firstLines = new Set<LogLine>();
+  for (const line of lines) {
+    const { id, pod, container } = line.source;
+    if (runs.has(id)) continue;
+    runs.add(id);
+    if (containers.has(`${pod} ${container}`)) firstLines.add(line);
+    containers.add(`${pod} ${container}`);
+  }
+  return firstLines;
+}

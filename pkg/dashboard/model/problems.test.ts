@@ -19,7 +19,9 @@ function transcript(): string {
     for (const problem of problems) {
       if (known.has(problem.key)) continue;
       const { sentence, reasoning, command = '-', suggestion = '-', nextStep = '-', message } = problem;
-      const shown = evidenceOf(problem, changes, count).map((change) => `  . ${describeChange(change).en}`);
+      const shown = evidenceOf(problem, changes, count, history.stateAfter(count)).map(
+        (change) => `  . ${describeChange(change).en}`,
+      );
       lines.push(
         `${changes[count - 1]?.revision} + ${problem.key} (${partsOf(problem.workload).name})`,
         ...[sentence.en, reasoning.en, sentence.ko, reasoning.ko, command, suggestion, nextStep, message].map((text) =>

@@ -33,3 +33,7 @@ export const connecting: Connection = {
   gaps: [],
   isCompacted: false,
 };
+
+/** Returns the time ranges in which changes may have been missed. An outage that still lasts ends at Infinity. */
+export const gapsOf = ({ gaps, lostSince, isReady }: Connection): Connection['gaps'] =>
+  lostSince === undefined || !isReady ? gaps : [...gaps, [lostSince, Infinity]];

@@ -46,6 +46,7 @@ export class LiveCluster {
   /** The server's clock minus the browser's. */
   #offsetMs = 0;
   #lastEventAt = 0;
+  #lastProbeAt = 0;
   #probeTimeoutMs = retryMs;
   /** Aborts the watches when the connection is lost. */
   #watches = new AbortController();
@@ -113,7 +114,13 @@ export class LiveCluster {
 
   async #listAll(collections: readonly Collection[], signal: AbortSignal): Promise<readonly ListResult[]> {
     const list = (collection: Collection): Promise<ListResult> =>
-      this.#withRetries(signal, () => listCollection(this.#transport, collection, signal));
+      this.#withRetries(signal, async () => {
+        const result = await listCollection(this.#transport, collection, signal);
+        // Every cluster serves pods, so this server is something else, and not an empty cluster.
+        if (result === 'unserved' && resourceName(collection.resource) === 'pods')
+          throw new ClientError('unavailable', 'this address serves no cluster', { status: 404, reason: '' });
+        return result;
+      });
     const results = await Promise.all(collections.map(list));
     const pods = results[collections.findIndex(({ resource }) => resource.plural === 'pods')];
     const namespace = pods === 'forbidden' ? await this.#options.fallbackNamespace : undefined;
@@ -143,7 +150,8 @@ export class LiveCluster {
       if (began - this.#lastEventAt < probeIntervalMs) continue;
       await this.#probe().catch(() => {
         if (this.#lastEventAt >= began) return;
-        this.#update({ lostSince: this.now() });
+        const silentMs = Date.now() - Math.max(this.#lastEventAt, this.#lastProbeAt || began);
+        this.#update({ lostSince: this.connection.lostSince ?? this.now() - silentMs });
         this.#watches.abort();
         this.#watches = new AbortController();
       });
@@ -153,7 +161,10 @@ export class LiveCluster {
   async #probe(): Promise<void> {
     try {
       const sentAt = Date.now();
-      const { date } = await getJson(this.#transport, '/version', AbortSignal.timeout(this.#probeTimeoutMs));
+      const { date, status } = await getJson(this.#transport, '/version', AbortSignal.timeout(this.#probeTimeoutMs));
+      // A proxy answers for a server that is down.
+      if (status >= 500) throw new Error(`the server responded with status ${status}`);
+      this.#lastProbeAt = Date.now();
       // The Date header has whole seconds, and the response may have been delayed.
       const isSkewed = date !== undefined && (date < sentAt - 2000 || date > Date.now() + 2000);
       if (isSkewed && this.#offsetMs === 0) this.#offsetMs = date - Date.now();
@@ -200,9 +211,16 @@ export class LiveCluster {
     for (const object of current.values()) this.#add(collection.resource, object, false);
     for (const id of this.#history.stateAfter(this.#history.changes.length).of(name).keys())
       if (!current.has(id)) this.#history.add({ revision: listing.revision, at: this.now(), id });
-    if (this.#history.version !== version)
-      this.#update({ gaps: [...this.connection.gaps.slice(1 - gapsMax), [since, this.now()]] });
+    if (this.#history.version !== version) this.#addGap(since);
     return listing.revision;
+  }
+
+  /** Marks the time from `since` until now as not observed. */
+  #addGap(since: number): void {
+    const { gaps } = this.connection;
+    const earlier = gaps.filter(([, to]) => to < since);
+    const from = Math.min(since, gaps[earlier.length]?.[0] ?? since);
+    this.#update({ gaps: [...earlier.slice(1 - gapsMax), [from, this.now()]] });
   }
 
   #add({ plural, group }: Resource, object: ApiObject, isDeleted: boolean): void {
@@ -221,7 +239,10 @@ export class LiveCluster {
     for (;;) {
       try {
         const result = await attempt();
-        if (this.connection.lostSince !== undefined) this.#update({ lostSince: undefined, error: undefined });
+        const { lostSince, isReady } = this.connection;
+        if (lostSince === undefined) return result;
+        if (isReady) this.#addGap(lostSince);
+        this.#update({ lostSince: undefined, error: undefined });
         return result;
       } catch (err) {
         signal.throwIfAborted();

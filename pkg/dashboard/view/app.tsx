@@ -3,6 +3,7 @@ import { Header } from './header.tsx';
 import { lazyView } from './lazy-view.tsx';
 import { CompactedNotice, ForbiddenNotice, Loading } from './notices.tsx';
 import { OverviewView } from './overview/overview-view.tsx';
+import { RecordingFailure } from './recording/recording-buttons.tsx';
 import { SearchDialog } from './search-dialog.tsx';
 import { Sidebar, sidebarOf } from './sidebar/sidebar.tsx';
 import type { Store, ViewName } from './store.ts';
@@ -41,6 +42,7 @@ export function App({ store }: { readonly store: Store }) {
       </a>
       <Header store={store} />
       <main id="view" tabIndex={-1}>
+        <RecordingFailure store={store} />
         {view !== 'etcd' && view !== 'resources' && <ForbiddenNotice store={store} />}
         <CompactedNotice store={store} />
         <View store={store} />

@@ -4,12 +4,8 @@ import { labels, viewLabels } from './labels.ts';
 import { NamespaceSelect } from './namespace-select.tsx';
 import { RecordedTitle, RecordingButtons } from './recording/recording-buttons.tsx';
 import type { Store, ViewName } from './store.ts';
-
-function toggleTheme(): void {
-  const { dataset } = document.documentElement;
-  const theme = dataset['theme'] ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
-  dataset['theme'] = theme === 'dark' ? 'light' : 'dark';
-}
+import { toggleTheme } from './theme.ts';
+import { homeFragment } from './url-state.ts';
 
 function Tab({ store, view }: { readonly store: Store; readonly view: ViewName }) {
   const { problems, isLoading } = store.snapshot();
@@ -88,7 +84,7 @@ export function Header({ store }: { readonly store: Store }) {
   return (
     <header id="top">
       <div class="top-bar">
-        <a class="brand" href="#overview" aria-label="Coxswain">
+        <a class="brand" href={homeFragment()} aria-label="Coxswain">
           <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
             <path d="M4.3 13.5c2.6-2.2 5.1-2.2 7.7 0s5.1 2.2 7.7 0" />
             <circle cx="12" cy="12" r="9.5" />

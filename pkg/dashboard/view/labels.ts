@@ -28,5 +28,6 @@ export const labels = {
   endOfRecording: { en: 'End of recording', ko: '기록의 끝' },
   live: { en: 'Live', ko: '실시간' },
   backToNow: { en: 'Back to now', ko: '현재로 돌아가기' },
+  connecting: { en: 'Not connected yet', ko: '연결 전' },
   notConnected: { en: 'Disconnected', ko: '연결 끊김' },
 } as const satisfies Readonly<Record<string, Text>>;

@@ -8,6 +8,7 @@ import { listenToKeys } from './keys.ts';
 import { preloadViews } from './preload.ts';
 import { Store } from './store.ts';
 import { fetchRecording, linkedRecording, openRecording, acceptDroppedFiles } from './recording/open-recording.ts';
+import { restoreTheme } from './theme.ts';
 import { takeToken } from './token.ts';
 
 /** The API root is the parent of the dashboard's path, which may have a prefix behind a proxy. */
@@ -29,6 +30,7 @@ const store = new Store(() => {
 });
 
 const token = takeToken();
+restoreTheme();
 
 store.update(readUrlState(location.hash));
 
@@ -39,18 +41,22 @@ if (document.documentElement.dataset['worker'] === undefined)
 const recording = linkedRecording();
 // The playground's HTML names the worker that runs its cluster. Otherwise the cluster is the server of this page.
 const { worker } = document.documentElement.dataset;
-if (recording === undefined && worker === undefined) connect(store, new FetchTransport(base, token));
-else if (recording === undefined)
-  void import('./playground/open-cluster.tsx').then(({ openCluster }) => {
-    const { transport, ...extras } = openCluster(worker ?? '');
-    connect(store, transport, extras);
-    store.update({ terminal: true });
-  });
-else
+if (recording !== undefined) {
   void openRecording(store, () => fetchRecording(recording, token)).then(() =>
     store.update(readUrlState(location.hash)),
   );
-watchUrlState(store);
+} else if (worker === undefined) {
+  store.connectToCluster = () => connect(store, new FetchTransport(base, token));
+  store.connectToCluster();
+} else {
+  void import('./playground/open-cluster.tsx').then(({ openCluster }) => {
+    const { transport, ...extras } = openCluster(worker);
+    store.connectToCluster = () => connect(store, transport, extras);
+    store.connectToCluster();
+    store.update({ terminal: true });
+  });
+}
+watchUrlState(store, token);
 listenToKeys(store);
 acceptDroppedFiles(store);
 addEventListener('resize', () => store.redraw());

@@ -1,13 +1,31 @@
 import type { Text } from '../../diagnosis/model/language.ts';
 import { resourceName } from '../../history/change.ts';
 import { watchedResources } from '../../history/watched-resources.ts';
+import { headlineOf } from '../model/headline.ts';
+import { formatTime } from './format-time.ts';
 import { labels } from './labels.ts';
 import { richText } from './rich-text.tsx';
 import type { Store } from './store.ts';
 
+export function gapText([from, to]: readonly [number, number]): Text {
+  const range = `${formatTime(from)} – ${to === Infinity ? '…' : formatTime(to)}`;
+  return {
+    en: `The state at this time is unknown, because the dashboard was disconnected (${range}).`,
+    ko: `연결이 끊겨 있어 이 시점의 상태는 알 수 없습니다(${range}).`,
+  };
+}
+
 /** Shown instead of a view until the state at the cursor is known. */
 export function Loading({ store }: { readonly store: Store }) {
   const { error, lostSince } = store.source.connection();
+  const { gap } = store.snapshot();
+  if (gap !== undefined) {
+    return (
+      <div class="placeholder" role="status">
+        <p>{store.t(gapText(gap))}</p>
+      </div>
+    );
+  }
   const unreachable = {
     en: 'Cannot reach the API server. Retrying…',
     ko: 'API 서버에 연결할 수 없습니다. 다시 시도하는 중…',
@@ -37,6 +55,14 @@ const clusterScoped = new Set(watchedResources.filter(({ namespaced }) => !names
 /** Returns the namespaced resources that the user cannot list. Without them, the views are incomplete. */
 export const missingResources = (store: Store): readonly string[] =>
   [...store.source.connection().forbidden].filter((name) => !clusterScoped.has(name));
+
+/** Summarizes the health at the cursor. Without a connection, the absence of problems is not known. */
+export function healthText(store: Store): Text {
+  const { workloads, problems, isNow } = store.snapshot();
+  if (isNow && problems.length === 0 && store.source.connection().lostSince !== undefined)
+    return { en: 'The current state is unknown', ko: '현재 상태를 알 수 없습니다' };
+  return headlineOf({ workloads }, problems);
+}
 
 /** Warns that the cursor is before the oldest known revision, for example after following an old link. */
 export function CompactedNotice({ store }: { readonly store: Store }) {

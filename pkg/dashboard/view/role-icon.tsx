@@ -25,6 +25,7 @@ export function RoleIcon({ role, isFailure = false }: { readonly role: Role; rea
 
 /** Returns the display name of an author. */
 export function authorText({ role, name }: Author): Text {
+  if (role === 'server' && name === '') return { en: 'An unknown author', ko: '알 수 없는 작성자' };
   if (role === 'scheduler' || name === '') return nameOfRole[role];
   return { en: name, ko: name.replace(/ controller$/, ' 컨트롤러') };
 }

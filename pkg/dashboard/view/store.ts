@@ -12,7 +12,7 @@ import type { Workload } from '../../diagnosis/model/workloads.ts';
 import type { ProblemInterval } from '../model/problem-intervals.ts';
 import { concerns } from '../model/scope.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
-import { connecting, type Connection } from '../source/connection.ts';
+import { connecting, gapsOf, type Connection } from '../source/connection.ts';
 import type { Identity } from '../source/identity.ts';
 import type { OtherObjects } from '../source/other-objects.ts';
 import { diagnosisOptions, diagnosisPeriodMs, findProblemsIfLoaded, problemsLoaded } from './lazy-problems.ts';
@@ -65,8 +65,10 @@ export interface ViewState {
 export interface Snapshot {
   readonly time: number;
   readonly isNow: boolean;
-  /** True while the state at the cursor is not known yet. The other fields must then not be shown. */
+  /** True while the state at the cursor is not known. The other fields must then not be shown. */
   readonly isLoading: boolean;
+  /** The time range around the cursor in which the cluster was not observed. It implies `isLoading`. */
+  readonly gap: readonly [number, number] | undefined;
   /** False until the events and the problem rules have loaded. Until then, `problems` may be incomplete. */
   readonly isDiagnosed: boolean;
   /** True until the custom resources have been listed. Other problems can be shown, but not that there is none. */
@@ -142,6 +144,8 @@ export class Store {
   steps = new Steps();
   source: Source = { connection: () => connecting, now: () => Date.now() };
   state: ViewState = initialState;
+  /** Shows the page's own cluster again. Undefined if the page only serves a recording. */
+  connectToCluster: (() => void) | undefined;
   /** The problem intervals that the timeline has found so far. */
   intervals: readonly ProblemInterval[] = [];
   #cached: CachedSnapshot | undefined;
@@ -190,9 +194,13 @@ export class Store {
 
   /** Shows another cluster, and clears the selections that referred to the previous one. */
   open(source: Source, history: History, steps: Steps): void {
+    this.clearSelections();
+    this.setSource(source, history, steps);
+  }
+
+  clearSelections(): void {
     const { view, language, terminal } = this.state;
     this.state = { ...initialState, view, language, terminal };
-    this.setSource(source, history, steps);
   }
 
   update(part: Partial<ViewState>): void {
@@ -240,13 +248,19 @@ export class Store {
       this.#cached = { key, others, model, diagnosed, workloads, problems };
     }
     const { model, diagnosed, workloads, problems } = this.#cached;
-    const isLoading = !isReady || (!isNow && !hasHistory);
+    // The changes that end a gap were observed, so the cursor can step through them.
+    const isObserved = isNow || changes[count - 1]?.at === time;
+    const gap = isObserved
+      ? undefined
+      : gapsOf(this.source.connection()).find(([from, to]) => from < time && time < to);
+    const isLoading = !isReady || (!isNow && !hasHistory) || gap !== undefined;
     // Before the first change, the state is that of the revision before it.
     const revision = changes[count - 1]?.revision ?? (changes[0] === undefined ? listed : changes[0].revision - 1);
     return {
       time,
       isNow,
       isLoading,
+      gap,
       isDiagnosed: this.#hasProblemRules && hasEvents,
       isListing: isNow && this.source.otherObjects !== undefined && others === undefined,
       count,

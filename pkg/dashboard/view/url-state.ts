@@ -21,14 +21,27 @@ const legacyProblems = {
   machine: 'node',
 };
 
+/** The fragment may have no view name, as in `#recording=...`. */
+const paramsOf = (hash: string): URLSearchParams => new URLSearchParams(hash.slice(1).split('?').at(-1));
+
+/** Returns the parameters that name the data source, as a query string. It is empty for the page's own cluster. */
+function sourceOf(hash: string): string {
+  const params = [...paramsOf(hash)].filter(([key]) => key === 'recording' || key === 'cluster');
+  return new URLSearchParams(params).toString();
+}
+
+const loadedSource = sourceOf(location.hash);
+
+/** Returns the link to the first view of the same data source. */
+export const homeFragment = (): string => (loadedSource === '' ? '#overview' : `#overview?${loadedSource}`);
+
 const defaultLanguage = (): Language => (navigator.language.startsWith('ko') ? 'ko' : 'en');
 
 /** Parses a fragment such as `#problems?namespace=shop&time=1766583600000&language=ko`. */
 export function readUrlState(hash: string): Partial<ViewState> {
   const parts = hash.slice(1).split('?');
   const name = lookup(legacyViews, parts[0]) ?? parts[0];
-  // The fragment may have no view name, as in `#recording=...`.
-  const params = new URLSearchParams(parts.at(-1));
+  const params = paramsOf(hash);
   for (const [legacy, key] of Object.entries(legacyKeys))
     if (params.has(legacy)) params.set(key, params.get(legacy) ?? '');
   const problem = params.get('problem');
@@ -56,9 +69,7 @@ function fragmentOf(state: ViewState): string {
   if (state.scope !== '') params.set('namespace', state.scope);
   for (const key of ['time', 'trace', ...stringKeys] as const)
     if (state[key] !== undefined) params.set(key, String(state[key]));
-  // Keep the parameters that name the data source.
-  const current = new URLSearchParams(location.hash.slice(1).split('?').at(-1));
-  for (const key of ['recording', 'cluster']) if (current.has(key)) params.set(key, current.get(key) ?? '');
+  for (const [key, value] of new URLSearchParams(loadedSource)) params.set(key, value);
   if (state.language !== defaultLanguage()) params.set('language', state.language);
   const query = params.toString();
   return `#${state.view}${query === '' ? '' : `?${query}`}`;
@@ -68,22 +79,59 @@ function fragmentOf(state: ViewState): string {
 const throttleMs = 300;
 let isScheduled = false;
 
+/** Stored in each entry of the browser's history. */
+interface EntryState {
+  readonly source: string;
+}
+
+const entryState: EntryState = { source: loadedSource };
+
+/** Returns the selections that the Back button steps through. An open lesson selects its namespace by itself. */
+const placeOf = ({ view, object, resource, lesson, scope }: ViewState): string =>
+  JSON.stringify([view, object, resource, lesson, lesson ? '' : scope]);
+
+let lastPlace = '';
+
+/** True while the page reloads, when a write would replace the URL that is being opened. */
+let isLeaving = false;
+
 /** Writes the state to the URL, so that it can be shared as a link. */
 export function writeUrlState(store: Store): void {
+  if (isLeaving) return;
+  const place = placeOf(store.state);
+  if (place !== lastPlace) history.pushState(entryState, '', fragmentOf(store.state));
+  lastPlace = place;
   if (isScheduled) return;
   isScheduled = true;
   setTimeout(() => {
     isScheduled = false;
+    if (isLeaving || placeOf(store.state) !== lastPlace) return;
     const fragment = fragmentOf(store.state);
-    if (fragment !== (location.hash || '#overview')) history.replaceState(null, '', fragment);
+    if (fragment !== (location.hash || '#overview')) history.replaceState(entryState, '', fragment);
   }, throttleMs);
 }
 
-/** Updates the state when the user follows a link or edits the URL. */
-export function watchUrlState(store: Store): void {
+/** Updates the state when the user follows a link or edits the URL. Another token or data source needs a new page. */
+export function watchUrlState(store: Store, token: string | undefined): void {
+  const markEntry = (): void => {
+    lastPlace = placeOf(store.state);
+    history.replaceState(entryState, '');
+  };
+  markEntry();
   addEventListener('hashchange', ({ newURL }) => {
     // A pending write may already have replaced location.hash.
-    const { language: _, ...state } = readUrlState(new URL(newURL).hash);
+    const { hash } = new URL(newURL);
+    const linkedToken = paramsOf(hash).get('token');
+    // A link that names only a view stays with the data source.
+    const impliedSource = linkedToken === null ? ((history.state as EntryState | null)?.source ?? loadedSource) : '';
+    if ((linkedToken ?? token) !== token || (sourceOf(hash) || impliedSource) !== loadedSource) {
+      isLeaving = true;
+      history.replaceState(null, '', newURL);
+      location.reload();
+      return;
+    }
+    const { language: _, ...state } = readUrlState(hash);
     store.update(state);
+    markEntry();
   });
 }

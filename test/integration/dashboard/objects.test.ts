@@ -11,6 +11,7 @@ import { FakeServer } from './fake-server.ts';
 import { largeCluster } from './large-cluster.ts';
 import { accessibilityViolations, horizontalOverflow, windowSizes } from './layout-checks.ts';
 import { serveDashboard, type Served } from './serve.ts';
+import { SwitchableBackend } from './switchable-backend.ts';
 
 let cluster: BrokenCluster;
 let browser: Browser;
@@ -108,6 +109,13 @@ const openTab = (page: Page, name: string): Promise<void> => page.locator('.tabs
 const drawerText = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator('.drawer-body').getByText(text).first().waitFor();
 
+async function saveAndOpenRecording(page: Page): Promise<void> {
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Save a recording' }).click();
+  await page.locator('input[type=file]').setInputFiles(await (await download).path());
+  await page.locator('.recorded').waitFor();
+}
+
 describe('the administrator of one namespace', () => {
   async function openAsDev(namespace: string): Promise<Page> {
     const config = JSON.parse(await kubectl('config view --raw -o json')) as { clusters: { name: string }[] };
@@ -132,6 +140,14 @@ describe('the administrator of one namespace', () => {
     await link(page, 'pay').click();
     await openTab(page, 'History');
     await drawerText(page, 'created Deployment');
+  });
+
+  test('saves a recording that still says what was forbidden', async () => {
+    const page = await openAsDev('default');
+    await page.locator('.notice', { hasText: 'Forbidden' }).waitFor();
+    await saveAndOpenRecording(page);
+    await page.locator('.notice', { hasText: /cannot list pods.* in namespace default/ }).waitFor();
+    expect(await page.locator('body').textContent()).not.toMatch(/No workloads|No problems|0 pods|No changes/);
   });
 
   test('is told when a namespace is forbidden, and can type another one', async () => {
@@ -346,6 +362,136 @@ test.each(['light', 'dark'] as const)(
     }
   },
 );
+
+test('a problem in another namespace is not called resolved', async () => {
+  await kubectl('create deployment typo --image=nginx:1.3O');
+  stopAfterTest.push(async () => void (await kubectl('delete deployment typo --ignore-not-found')));
+  const page = await open('problem=image/deployments.apps/default/typo&namespace=default');
+  await page.getByRole('button', { name: /^Problems/ }).click();
+  await link(page, 'deployments/typo').waitFor();
+  await page.getByLabel('Namespace').selectOption('shop');
+  await link(page, 'deployments/cart').waitFor();
+  await page.getByLabel('Namespace').selectOption({ index: 0 });
+  await link(page, 'deployments/typo').waitFor();
+  await kubectl('delete deployment typo');
+  await page.getByText('This problem is resolved.').waitFor();
+});
+
+test("a recreated pod does not show its predecessor's events", async () => {
+  await kubectl('run twin --image=nginx:1.3O');
+  stopAfterTest.push(async () => void (await kubectl('delete pod twin --now')));
+  const page = await open('object=pods/default/twin');
+  await openTab(page, 'Events');
+  await drawerText(page, /nginx:1.3O/);
+  await kubectl('delete pod twin --now');
+  await kubectl('run twin --image=nginx:1.27');
+  await drawerText(page, /nginx:1.27/);
+  expect(await page.locator('.events').textContent()).not.toContain('nginx:1.3O');
+});
+
+test('the logs of two runs of a container are divided', async () => {
+  await cluster.kubectl('run', 'again', '--image=busybox', '--', 'sh', '-c', 'echo once; sleep 1; exit 1');
+  stopAfterTest.push(async () => void (await kubectl('delete pod again --now')));
+  const page = await open('object=pods/default/again');
+  await openTab(page, 'Logs');
+  await drawerText(page, 'again/again started again');
+});
+
+describe('the suggested command for a request that fits no node', () => {
+  const container = (name: string, memory: string): object => ({
+    name,
+    image: 'nginx:1.27',
+    resources: { requests: { memory } },
+  });
+  const small = container('app', '64Mi');
+  const large = container('large', '900Gi');
+  const sidecar = { ...large, restartPolicy: 'Always' };
+  const labels = { app: 'hungry' };
+  const deployment = (spec: object): object => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  });
+
+  test.each([
+    ['a sidecar', deployment({ initContainers: [sidecar], containers: [small] })],
+    ['the second container', deployment({ containers: [small, large] })],
+    ['a bare pod', { apiVersion: 'v1', kind: 'Pod', spec: { containers: [small, large] } }],
+  ])('changes only %s, and the pod is scheduled', async (_, object) => {
+    await apply({ ...object, metadata: { name: 'hungry', labels } });
+    stopAfterTest.push(async () => void (await kubectl('delete deployments,pods -l app=hungry --now')));
+    const page = await open('namespace=default');
+    await page.locator('.problem-card', { hasText: 'hungry' }).click();
+    await page.getByRole('button', { name: 'Open in terminal' }).first().click();
+    await page.locator('#term .xterm-rows').getByText('hungry').first().waitFor();
+    await page.keyboard.press('Enter');
+    const requests = 'jsonpath={.items[?(@.spec.nodeName)].spec.containers[0].resources.requests.memory}';
+    await until(async () => (await kubectl(`get pods -l app=hungry -o ${requests}`)) === '64Mi');
+  });
+});
+
+test('the time of an outage is a gap, also in a recording', async () => {
+  const backend = new SwitchableBackend(backendOf(cluster.kubeconfig));
+  const served = await serveDashboard(backend);
+  const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, locale: 'en' });
+  // The browser logs each failed request.
+  opened.push({ served, page, errors: [] });
+  await page.goto(`${served.address}&namespace=default`);
+  await page.getByText('No problems found').waitFor();
+  await page.getByText('Loading history').waitFor({ state: 'detached' });
+  backend.stop();
+  await page.getByText('The current state is unknown').waitFor();
+  const during = Date.now();
+  await nextFrame(page);
+  const labels = await Promise.all((await page.locator('.time-axis span').all()).map((label) => label.boundingBox()));
+  for (const [index, box] of labels.slice(1).entries()) {
+    expect(box?.x).toBeGreaterThanOrEqual((labels[index]?.x ?? 0) + (labels[index]?.width ?? 0));
+  }
+  backend.start();
+  await page.getByRole('button', { name: 'Live' }).waitFor();
+  const expectGap = async (): Promise<void> => {
+    await page.evaluate(`location.hash = 'overview?time=${during}'`);
+    await page.locator('#view').getByText('The state at this time is unknown').waitFor();
+    expect(await page.locator('.pod').count()).toBe(0);
+    expect(await page.getByText('No problems found').count()).toBe(0);
+    expect(await page.locator('.gap').count()).toBeGreaterThan(0);
+  };
+  await expectGap();
+  await saveAndOpenRecording(page);
+  await page.waitForURL((url) => !url.hash.includes('time='));
+  await expectGap();
+  await page.getByRole('button', { name: 'Back to the cluster' }).click();
+  await page.getByRole('button', { name: 'Live' }).waitFor();
+  await link(page, 'web').waitFor();
+});
+
+test('the full URL works in a tab that was opened without the token', async () => {
+  const served = await serveDashboard(backendOf(cluster.kubeconfig));
+  const page = await browser.newPage({ viewport: windowSizes[0], locale: 'en' });
+  opened.push({ served, page, errors: [] });
+  await page.goto(served.address.replace(/#.*/, ''));
+  await page.getByText('API server error').waitFor();
+  await page.goto(served.address);
+  await link(page, 'web').waitFor();
+  expect(page.url()).not.toContain('token');
+});
+
+test('the Back and Forward buttons step through views and objects, and a reload keeps dark mode', async () => {
+  const page = await open();
+  await link(page, 'web').click();
+  await page.locator('.drawer').waitFor();
+  await page.getByRole('button', { name: 'Resources' }).click();
+  await page.locator('.kinds').waitFor();
+  await page.goBack();
+  await page.locator('.overview').waitFor();
+  await page.goBack();
+  await page.locator('.drawer').waitFor({ state: 'detached' });
+  await page.goForward();
+  await page.locator('.drawer').waitFor();
+  await page.getByRole('button', { name: 'Toggle dark mode' }).click();
+  await page.reload();
+  await page.locator('html[data-theme=dark] .drawer').waitFor();
+});
 
 describe('5,000 pods in 50 namespaces', () => {
   test('nothing is shown until every list has returned', async () => {

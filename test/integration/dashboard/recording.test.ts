@@ -167,6 +167,26 @@ describe('recordings', () => {
     await old.close();
   });
 
+  test('the logo keeps the recording, and without it the page does not claim a live cluster', async () => {
+    const other = await context.newPage();
+    await other.goto(served.address);
+    await other.getByRole('link', { name: 'Coxswain' }).click();
+    await other.reload();
+    await other.getByRole('button', { name: 'End of recording' }).waitFor();
+    await other.goto(served.address.replace(/recording=[^&]*&/, ''));
+    await other.locator('#view').getByText('this address serves no cluster').waitFor();
+    expect(await other.getByRole('button', { name: 'Live' }).count()).toBe(0);
+    await other.close();
+  });
+
+  test('the error about a file leaves the title, and can be closed', async () => {
+    await page.locator('input[type=file]').setInputFiles(path.join(__dirname, 'browser.ts'));
+    await page.getByRole('alert').waitFor();
+    expect(await page.locator('.recorded').textContent()).toContain('Recording: ');
+    await page.getByRole('alert').getByRole('button', { name: 'Close' }).click();
+    await page.getByRole('alert').waitFor({ state: 'detached' });
+  });
+
   test('the skip link keeps the view', async () => {
     await page.keyboard.press('3');
     await page.locator('.skip').press('Enter');

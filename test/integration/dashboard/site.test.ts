@@ -109,6 +109,11 @@ test('a shared link opens the same state in another browser', async () => {
   // A shared cluster is not saved, so a reload resets it.
   await other.reload();
   await runCommand(other, 'kubectl get pods', threePods);
+  await other.goto(served.address);
+  await runCommand(other, 'kubectl get pods', /No resources found/);
+  // The link also works in a tab that already shows a playground.
+  await other.goto(link);
+  await other.getByText('3/3').first().waitFor();
   await other.context().close();
   await runCommand(page, 'kubectl get pods', threePods);
 });
@@ -138,10 +143,15 @@ test('works on a phone', async () => {
   await phone.close();
 });
 
-test('resets the cluster', async () => {
+test('resets the cluster, which ends an open lesson', async () => {
+  await page.evaluate("location.hash = 'overview?lesson=scale'");
+  const start = page.getByRole('button', { name: 'Start', exact: true, disabled: false });
+  await start.click();
+  await page.getByRole('button', { name: 'Restart' }).waitFor();
   await page.getByText('This cluster').click();
   await page.getByRole('button', { name: 'Reset cluster' }).click();
   await page.getByRole('button', { name: 'Delete everything?' }).click();
+  await start.waitFor();
   await page.getByRole('button', { name: 'Run this command' }).waitFor();
   await runCommand(page, 'kubectl get pods', /No resources found/);
 });

@@ -1,3 +1,4 @@
+import { rollback } from '../../../history/author.ts';
 import { partsOf, type Change } from '../../../history/change.ts';
 import { shortName } from '../short-name.ts';
 import { describeConditions } from './conditions.ts';
@@ -38,6 +39,7 @@ export function describeGeneric(change: Change): Description {
     en: `${word.en} ${kind.en} \`${shortName(name)}\``,
     ko: `${kind.ko} \`${shortName(name)}\` ${word.ko}`,
   });
+  if (verb === 'create' && author === rollback) return withVerb({ en: 'restored', ko: '복원' });
   if (verb !== 'update') return withVerb(verbs[verb]);
   if (before?.metadata.deletionTimestamp === undefined && after?.metadata.deletionTimestamp !== undefined)
     return withVerb({ en: 'marked for deletion', ko: '삭제 표시' });

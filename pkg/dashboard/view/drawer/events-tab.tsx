@@ -1,11 +1,13 @@
 import { ageOf } from '../../../api/meta/time.ts';
+import type { ApiObject } from '../../../client/resource.ts';
 import type { Event } from '../../../generated/types/core-v1.ts';
 import { partsOf, type ObjectId } from '../../../history/change.ts';
 import { lastSeen } from '../../../diagnosis/model/events-about.ts';
 import { objectsOf } from '../../../diagnosis/model/model.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
+import { matchesUid } from '../../model/event-subject.ts';
 import { labels } from '../labels.ts';
-import { forbiddenText } from '../notices.tsx';
+import { forbiddenText, gapText } from '../notices.tsx';
 import { richText } from '../rich-text.tsx';
 import type { Store } from '../store.ts';
 
@@ -15,14 +17,17 @@ interface EventsTabProps {
   readonly store: Store;
   readonly id: ObjectId;
   readonly kind: string;
+  /** The last known version, or undefined if there is none. */
+  readonly object: ApiObject | undefined;
   readonly workload: Workload | undefined;
 }
 
 /** The events of an object, of the objects that it owns and of its pods, newest first. */
-export function EventsTab({ store, id, kind, workload }: EventsTabProps) {
-  const { model, time } = store.snapshot();
+export function EventsTab({ store, id, kind, object, workload }: EventsTabProps) {
+  const { model, time, gap } = store.snapshot();
   const { namespace, name } = partsOf(id);
   const { forbidden, hasEvents, namespace: loaded } = store.source.connection();
+  if (gap !== undefined) return <p class="note">{store.t(gapText(gap))}</p>;
   if (!hasEvents) return <p class="note">{store.t(labels.loading)}</p>;
   // The events of cluster-scoped objects are stored in the default namespace.
   const eventNamespace = namespace || 'default';
@@ -30,16 +35,21 @@ export function EventsTab({ store, id, kind, workload }: EventsTabProps) {
     return (
       <p class="note">{richText(store.t(forbiddenText(['events'], forbidden.has('events') ? loaded : undefined)))}</p>
     );
-  const subjects = new Set([`${kind}/${name}`, ...(workload?.pods ?? []).map((pod) => `Pod/${pod.name}`)]);
-  const uid = model.cluster.get(id)?.metadata.uid;
+  const subjects = new Map([[`${kind}/${name}`, object]]);
+  for (const pod of workload?.pods ?? []) subjects.set(`Pod/${pod.name}`, pod.pod);
+  const uid = object?.metadata.uid;
   for (const resource of ['replicasets.apps', 'jobs.batch'])
     for (const child of model.cluster.of(resource).values())
       if (child.metadata.ownerReferences?.some((owner) => owner.uid === uid))
-        subjects.add(`${child.kind}/${child.metadata.name}`);
+        subjects.set(`${child.kind}/${child.metadata.name}`, child);
   const subjectOf = ({ involvedObject }: Event): string => `${involvedObject?.kind}/${involvedObject?.name}`;
+  const isAboutSubject = (event: Event): boolean => {
+    const subject = subjects.get(subjectOf(event));
+    return subject === undefined ? subjects.has(subjectOf(event)) : matchesUid(event, subject);
+  };
   const events = objectsOf<Event>(model.cluster, 'events')
     .map(([, event]) => event)
-    .filter((event) => (event.involvedObject?.namespace ?? '') === namespace && subjects.has(subjectOf(event)))
+    .filter((event) => (event.involvedObject?.namespace ?? '') === namespace && isAboutSubject(event))
     .sort(
       (a, b) =>
         lastSeen(b).localeCompare(lastSeen(a)) ||

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import { partsOf, resourceName, type ObjectId } from '../../../history/change.ts';
+import { isMasked } from '../../../history/value-mask.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import { objectCommand, shellCommand } from '../../model/object-commands.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
@@ -23,6 +24,11 @@ const tabs = [
   ['logs', { en: 'Logs', ko: '로그' }],
   ['history', { en: 'History', ko: '변경 이력' }],
 ] as const;
+
+const maskedNote: Text = {
+  en: 'The recording hides values that can be credentials behind placeholders such as `***1`.',
+  ko: '기록은 자격 증명일 수 있는 값을 `***1` 같은 자리 표시자로 가립니다.',
+};
 
 type TabName = (typeof tabs)[number][0];
 
@@ -90,14 +96,23 @@ function Content({ store, id, tab: wanted, setTab }: ContentProps) {
   const resources = useResources(store);
   const state = useObject(store, id, resources);
   const { object } = state;
-  const { model, isNow } = store.snapshot();
+  const { model, isNow, isLoading } = store.snapshot();
   const { resource, namespace, name } = partsOf(id);
   const kind = resources.all.find((one) => resourceName(one) === resource)?.kind ?? resource;
-  const workload = workloadOf(model.workloads, id, object);
+  const workload = isLoading ? undefined : workloadOf(model.workloads, id, object);
   const tab = wanted === 'logs' && workload === undefined ? 'summary' : wanted;
   const body = () => {
     if (tab === 'history') return <HistoryTab store={store} state={state} />;
-    if (tab === 'events') return <EventsTab store={store} id={id} kind={kind} workload={workload} />;
+    if (tab === 'events')
+      return (
+        <EventsTab
+          store={store}
+          id={id}
+          kind={kind}
+          object={object ?? state.changes.at(-1)?.before}
+          workload={workload}
+        />
+      );
     if (object === undefined) return <p class="note">{richText(store.t(state.absence))}</p>;
     if (tab === 'yaml') return <YamlTab store={store} object={object} />;
     if (tab === 'logs' && workload !== undefined) return <WorkloadLogs store={store} workload={workload} />;
@@ -125,6 +140,9 @@ function Content({ store, id, tab: wanted, setTab }: ContentProps) {
           ))}
       </nav>
       <div class={`drawer-body ${tab}-tab`} tabIndex={0} role="region" aria-label={name}>
+        {store.source.recording && isMasked(JSON.stringify(object ?? {})) && (
+          <p class="note">{richText(store.t(maskedNote))}</p>
+        )}
         {body()}
       </div>
     </div>

@@ -5,7 +5,7 @@ import { History } from '../../../history/history.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import { LiveCluster } from '../../source/live-cluster.ts';
 import { labels } from '../labels.ts';
-import { forbiddenText } from '../notices.tsx';
+import { forbiddenText, gapText } from '../notices.tsx';
 import type { Store } from '../store.ts';
 import { isWatched, type Resources } from '../use-resources.ts';
 
@@ -66,10 +66,11 @@ export function useObject(store: Store, id: ObjectId, resources: Resources): Obj
     () => history?.changes.filter((change) => change.id === id) ?? [],
     [history, history?.version, id],
   );
-  const { time, isNow } = store.snapshot();
+  const { time, isNow, gap } = store.snapshot();
   const changes = isNow ? all : all.filter(({ at }) => at <= time);
   const hasHistory = connection?.hasHistory === true;
   const absent = (absence: Text): ObjectState => ({ object: undefined, absence, changes, hasHistory });
+  if (gap !== undefined) return absent(gapText(gap));
   if (!isInHistory && resource === undefined && !resources.isLoading)
     return absent({ en: `The resource \`${name}\` is not available.`, ko: `\`${name}\` 리소스를 사용할 수 없습니다.` });
   if (connection?.isReady !== true || (name === 'events' && !connection.hasEvents) || (!isNow && !hasHistory))

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { partsOf, type ObjectId } from '../../../history/change.ts';
 import type { LogLine } from '../../model/log-buffer.ts';
-import { splitAtMatches, stripAnsi } from '../../model/log-view.ts';
+import { firstLinesOfRestarts, splitAtMatches, stripAnsi } from '../../model/log-view.ts';
 import { formatTime } from '../format-time.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
@@ -46,6 +46,11 @@ function Line({ store, line: { at, source, text }, wanted, hueOf, severalContain
   );
 }
 
+function RestartDivider({ store, line: { source } }: Pick<LineProps, 'store' | 'line'>) {
+  const name = `${partsOf(source.pod).name}/${source.container}`;
+  return <li class="restart">{store.t({ en: `${name} started again`, ko: `${name} 다시 시작됨` })}</li>;
+}
+
 /** Stable keys, so that lines are not rendered again when others are inserted before them. */
 const keys = new WeakMap<LogLine, number>();
 let lastKey = 0;
@@ -71,6 +76,7 @@ export function LogLines({ store, lines, wanted, hueOf, severalContainers }: Log
     else if (scrollTop < top.current) follows.current = false;
     top.current = scrollTop;
   };
+  const restarts = firstLinesOfRestarts(lines);
   return (
     <ol
       class="log-lines"
@@ -80,8 +86,16 @@ export function LogLines({ store, lines, wanted, hueOf, severalContainers }: Log
       aria-label={store.t({ en: 'Log lines', ko: '로그 줄' })}
     >
       {lines.map((line) => (
-        <Memo key={keyOf(line)} by={[line, hueOf(line.source.pod), wanted, severalContainers, store.state.language]}>
-          {() => <Line {...{ store, line, wanted, hueOf, severalContainers }} />}
+        <Memo
+          key={keyOf(line)}
+          by={[line, restarts.has(line), hueOf(line.source.pod), wanted, severalContainers, store.state.language]}
+        >
+          {() => (
+            <>
+              {restarts.has(line) && <RestartDivider store={store} line={line} />}
+              <Line {...{ store, line, wanted, hueOf, severalContainers }} />
+            </>
+          )}
         </Memo>
       ))}
     </ol>

@@ -10,10 +10,10 @@ import { isWatched } from '../use-resources.ts';
 
 /** Lists the changes related to a problem. Each links to its time. */
 export function Evidence({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
-  const { count } = store.snapshot();
+  const { count, model } = store.snapshot();
   // Custom resources are not on the timeline.
   if (!isWatched(partsOf(problem.workload).resource)) return null;
-  const changes = evidenceOf(problem, store.history.changes, count);
+  const changes = evidenceOf(problem, store.history.changes, count, model.cluster);
   return (
     <section>
       <h2>{store.t({ en: 'Related changes', ko: '관련 변경' })}</h2>

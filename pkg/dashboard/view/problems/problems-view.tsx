@@ -1,11 +1,12 @@
-import { partsOf } from '../../../history/change.ts';
-import { headlineOf } from '../../model/headline.ts';
+import { useRef } from 'preact/hooks';
+import type { Text } from '../../../diagnosis/model/language.ts';
+import { partsOf, type ObjectId } from '../../../history/change.ts';
 import { problemStart } from '../../model/problem-intervals.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';
 import { formatDuration } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
-import { Loading, missingResources } from '../notices.tsx';
+import { healthText, Loading, missingResources } from '../notices.tsx';
 import { ObjectLink } from '../object-link.tsx';
 import { ProblemSubject, problemText, severityLabels } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
@@ -66,7 +67,7 @@ function NoProblems({ store }: { readonly store: Store }) {
   if (missingResources(store).includes('pods')) return null;
   return (
     <div class="placeholder">
-      <h1>{store.t(headlineOf(store.snapshot(), []))}</h1>
+      <h1>{store.t(healthText(store))}</h1>
       <p>
         {store.t({
           en: 'Red bars in the timeline mark earlier problems. Click one to see it.',
@@ -78,18 +79,23 @@ function NoProblems({ store }: { readonly store: Store }) {
   );
 }
 
+function endedText(store: Store, id: ObjectId): Text {
+  const { isNow, workloads, problems } = store.snapshot();
+  if (!isNow) return { en: 'This problem did not exist at this time.', ko: '이 시점에는 없던 문제입니다.' };
+  // A problem also disappears while a failing pod is being replaced, or when another problem takes its place.
+  const isStarting = workloads.some(
+    (workload) => workload.id === id && workload.ready < Math.max(workload.wanted, workload.pods.length),
+  );
+  return isStarting || problems.some(({ workload }) => workload === id)
+    ? { en: 'This problem is not detected at the moment.', ko: '지금은 이 문제가 감지되지 않습니다.' }
+    : { en: 'This problem is resolved.', ko: '이 문제는 해결되었습니다.' };
+}
+
 /** Shown when the selected problem no longer exists, for example right after its fix. */
-function Resolved({ store }: { readonly store: Store }) {
-  const { isNow } = store.snapshot();
+function Ended({ store, id }: { readonly store: Store; readonly id: ObjectId }) {
   return (
     <article>
-      <h1>
-        {store.t(
-          isNow
-            ? { en: 'This problem is resolved.', ko: '이 문제는 해결되었습니다.' }
-            : { en: 'This problem did not exist at this time.', ko: '이 시점에는 없던 문제입니다.' },
-        )}
-      </h1>
+      <h1>{store.t(endedText(store, id))}</h1>
       <p class="lead">
         {store.t({ en: 'The remaining problems are in the list.', ko: '남은 문제는 목록에 있습니다.' })}
       </p>
@@ -137,13 +143,22 @@ function ProblemDetail({ store, problem }: { readonly store: Store; readonly pro
 export function ProblemsView({ store }: { readonly store: Store }) {
   const { problems, isDiagnosed, isListing } = store.snapshot();
   const { problem: key } = store.state;
-  const selected = key === undefined ? problems[0] : problems.find((problem) => problem.key === key);
-  if (!isDiagnosed || (isListing && selected === undefined)) return <Loading store={store} />;
+  const lastShown = useRef<Problem | undefined>(undefined);
+  const current = problems.find((problem) => problem.key === key);
+  if (current !== undefined) lastShown.current = current;
+  // A key from another namespace, or from an old link, says nothing about whether that problem has ended.
+  const ended = [lastShown.current, ...store.intervals].find(
+    (problem) => problem !== undefined && problem.key === key && store.concerns(problem.workload),
+  );
+  const selected = current ?? (ended === undefined ? problems[0] : undefined);
+  if (!isDiagnosed || (isListing && (key === undefined ? selected : current) === undefined))
+    return <Loading store={store} />;
   if (problems.length === 0) return <NoProblems store={store} />;
   return (
     <div class="problems">
       <ProblemList store={store} selected={selected} />
-      {selected === undefined ? <Resolved store={store} /> : <ProblemDetail store={store} problem={selected} />}
+      {selected && <ProblemDetail store={store} problem={selected} />}
+      {!selected && ended && <Ended store={store} id={ended.workload} />}
     </div>
   );
 }

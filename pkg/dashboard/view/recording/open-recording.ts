@@ -24,13 +24,22 @@ function nodesText(history: History): string {
 
 async function openBytes(store: Store, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
   const [history, steps] = [new History(), new Steps()];
-  const { savedAt, title } = readRecording(await decompressRecording(bytes), history, steps);
+  const { savedAt, title, coverage } = readRecording(await decompressRecording(bytes), history, steps);
   const recording = { savedAt, title: title || nodesText(history) };
-  const connection = { ...connecting, isReady: true, hasEvents: true, hasHistory: true };
+  const connection = {
+    ...connecting,
+    gaps: coverage?.gaps ?? [],
+    isCompacted: coverage?.isCompacted ?? false,
+    forbidden: new Set(coverage?.forbidden),
+    namespace: coverage?.namespace,
+    isReady: true,
+    hasEvents: true,
+    hasHistory: true,
+  };
   store.open({ recording, connection: () => connection, now: () => savedAt }, history, steps);
 }
 
-/** Replaces the source with a recording. If the file is invalid, the source is kept and the header shows the error. */
+/** Replaces the source with a recording. If the file is invalid, the source is kept and a notice shows the error. */
 export async function openRecording(store: Store, read: () => Promise<ArrayBuffer>): Promise<void> {
   try {
     await openBytes(store, new Uint8Array(await read()));

@@ -10,9 +10,16 @@ function fileName(time: number): string {
 
 /** Downloads the loaded history as a recording. */
 export async function saveRecording(store: Store): Promise<void> {
-  const savedAt = store.source.now();
+  const { lostSince, gaps, isCompacted, hasHistory, hasEvents, forbidden, namespace } = store.source.connection();
+  const savedAt = lostSince ?? store.source.now();
+  const coverage = {
+    gaps,
+    isCompacted: isCompacted || !hasHistory,
+    forbidden: [...forbidden, ...(hasEvents ? [] : ['events'])],
+    namespace,
+  };
   const title = store.source.recording?.title ?? '';
-  const bytes = await compressRecording(recordingText(store.history, store.steps, { title, savedAt }));
+  const bytes = await compressRecording(recordingText(store.history, store.steps, { title, savedAt, coverage }));
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([bytes as Uint8Array<ArrayBuffer>], { type: 'application/gzip' }));
   link.download = fileName(savedAt);

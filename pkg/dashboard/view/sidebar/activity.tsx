@@ -1,11 +1,12 @@
 import type { Change } from '../../../history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
-import { headlineOf } from '../../model/headline.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';
 import { ChangeLine } from '../change-line.tsx';
+import { formatTime } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
-import { missingResources } from '../notices.tsx';
+import { healthText, missingResources } from '../notices.tsx';
 import { ProblemCard } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 
@@ -29,6 +30,17 @@ function recentChanges(store: Store, count: number): readonly Change[] {
   return recent;
 }
 
+/** Claims that nothing changed only for the time that the history covers. */
+function noChangesText({ source, history }: Store, count: number): Text {
+  const { hasHistory, isCompacted } = source.connection();
+  if (!hasHistory) return labels.loading;
+  if (!isCompacted && count <= scanMax) return { en: 'No changes.', ko: '변경이 없습니다.' };
+  const oldest = count === 0 ? undefined : history.changes[Math.max(0, count - scanMax)];
+  if (!oldest?.at) return { en: 'Earlier changes are not available.', ko: '이전 변경은 볼 수 없습니다.' };
+  const since = formatTime(oldest.at);
+  return { en: `No changes since ${since}.`, ko: `${since} 이후 변경이 없습니다.` };
+}
+
 function ProblemCards({ store, problems }: { readonly store: Store; readonly problems: readonly Problem[] }) {
   const more = problems.length - problemsMax;
   return (
@@ -47,25 +59,26 @@ function ProblemCards({ store, problems }: { readonly store: Store; readonly pro
 
 /** The current problems and the most recent changes. */
 export function Activity({ store }: { readonly store: Store }) {
-  const { workloads, problems, count, isNow, isLoading, isDiagnosed, isListing } = store.snapshot();
+  const { problems, count, isNow, isLoading, isDiagnosed, isListing } = store.snapshot();
   if (isLoading) return null;
   const { language } = store.state;
   const recent = recentChanges(store, count);
   const title = isNow
     ? { en: 'Recent changes', ko: '최근 변경' }
     : { en: 'Changes before this time', ko: '이 시점 직전의 변경' };
-  const none = store.source.connection().hasHistory ? { en: 'No changes.', ko: '변경이 없습니다.' } : labels.loading;
   return (
     <>
       {isDiagnosed && (problems.length > 0 || (!isListing && !missingResources(store).includes('pods'))) && (
         <section class="health">
-          <h2>{store.t(headlineOf({ workloads }, problems))}</h2>
+          <h2>{store.t(healthText(store))}</h2>
           <ProblemCards store={store} problems={problems} />
         </section>
       )}
       <section>
         <h2>{store.t(title)}</h2>
-        {recent.length === 0 && <p class="note">{store.t(none)}</p>}
+        {recent.length === 0 && !missingResources(store).includes('pods') && (
+          <p class="note">{store.t(noChangesText(store, count))}</p>
+        )}
         <ol class="lines">
           {recent.map((change) => (
             <Memo key={`${change.revision} ${change.id}`} by={[change, language, store.scope]}>

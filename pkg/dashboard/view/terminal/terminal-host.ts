@@ -1,6 +1,8 @@
 import { type Clock, SystemClock } from '../../../base/clock.ts';
 import type { ClusterConnection, HomeStorage, TerminalHost } from '../../../playground/terminal/host.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { formatTime } from '../format-time.ts';
+import { gapText } from '../notices.tsx';
 import type { Store } from '../store.ts';
 import { openEditor } from './editor-dialog.ts';
 import { openMessageSocket } from './message-socket.ts';
@@ -28,9 +30,19 @@ function homeStorage(): HomeStorage {
   }
 }
 
+const readOnlyText = (time: number): Text => ({
+  en: `The cluster is shown as of ${formatTime(time)} and is read-only.`,
+  ko: `${formatTime(time)} 시점의 클러스터는 읽기 전용입니다.`,
+});
+
+const backToNow: Text = {
+  en: 'Select "Back to now" to change it.',
+  ko: '변경하려면 "현재로 돌아가기"를 선택하세요.',
+};
+
 /** Connects to the API server, or to the recorded state if the time cursor is in the past. */
 async function connect(store: Store): Promise<ClusterConnection> {
-  const { time, isNow, revision, model } = store.snapshot();
+  const { time, isNow, revision, model, gap } = store.snapshot();
   const { transport, now } = store.source;
   if (isNow && transport !== undefined)
     return { transport, clock: clockAt(now), openSocket: (...request) => openMessageSocket(transport, ...request) };
@@ -38,10 +50,9 @@ async function connect(store: Store): Promise<ClusterConnection> {
   return {
     transport: new HistoryTransport(model.cluster, time, revision),
     clock: clockAt(() => time),
-    readOnly: store.t({
-      en: `The cluster is shown as of ${formatTime(time)} and is read-only. Select Live to return to the present.`,
-      ko: `${formatTime(time)} 시점의 클러스터는 읽기 전용입니다. 현재로 돌아가려면 실시간을 선택하세요.`,
-    }),
+    readOnly: [gap && gapText(gap), readOnlyText(time), transport && backToNow]
+      .flatMap((text) => (text ? store.t(text) : []))
+      .join(' '),
   };
 }
 

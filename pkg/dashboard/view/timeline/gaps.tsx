@@ -1,8 +1,10 @@
+import { gapsOf } from '../../source/connection.ts';
 import type { Store } from '../store.ts';
 
 /** Hatches the ranges in which changes may be missing, and the range before the oldest available revision. */
 export function Gaps({ store, percent }: { readonly store: Store; readonly percent: (at: number) => number }) {
-  const { gaps, isCompacted } = store.source.connection();
+  const connection = store.source.connection();
+  const { isCompacted } = connection;
   const first = store.history.changes.find(({ at }) => at > 0);
   const missed = store.t({
     en: 'The dashboard was disconnected, so changes may be missing here.',
@@ -14,7 +16,7 @@ export function Gaps({ store, percent }: { readonly store: Store; readonly perce
   });
   return (
     <>
-      {gaps
+      {gapsOf(connection)
         .map(([from, to]) => ({ from, left: percent(from), right: percent(to) }))
         .filter(({ left, right }) => right > left)
         .map(({ from, left, right }) => (

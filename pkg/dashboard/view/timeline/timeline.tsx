@@ -56,7 +56,8 @@ function Bar({ store }: { readonly store: Store }) {
   const { lostSince } = connection;
   const status = connectionText(connection);
   const present = store.source.recording === undefined ? labels.live : labels.endOfRecording;
-  const live = !isNow ? labels.backToNow : lostSince === undefined ? present : labels.notConnected;
+  const connected = connection.isReady ? present : labels.connecting;
+  const live = !isNow ? labels.backToNow : lostSince === undefined ? connected : labels.notConnected;
   return (
     <div class="tl-bar">
       <Buttons store={store} />
