@@ -22,6 +22,8 @@ import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
 import { ContainerImages } from '../drivers/docker/container-images.ts';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import type { EngineFacts } from '../drivers/docker/engine.ts';
+import { isUserService } from '../drivers/docker/host-checks.ts';
+import { outliveLogout } from '../host/lingering.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { saveConnection } from '../host/connection.ts';
 import { holdsVolumes } from '../snapshot/mounted-volumes.ts';
@@ -156,11 +158,18 @@ export class DockerBackend implements ClusterBackend {
     return checkContainerSettings(this.#context.spec);
   }
 
+  async #outliveLogout(): Promise<void> {
+    if (!isUserService(await this.#objects.facts(), this.#objects.engine.address)) return;
+    const notice = await outliveLogout(this.#context.stateDirectory);
+    if (notice !== undefined) this.#context.host.progress.note(notice);
+  }
+
   /** The agent in the container runs the steps. */
   async start(request: StartRequest): Promise<StartedCluster> {
     const { from, source, force = false } = request;
     const { stateDirectory, spec, host } = this.#context;
     const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));
+    await this.#outliveLogout();
     const container = await this.#driver.startContainer(shutDown);
     const { transferFile } = container;
     if (from !== undefined)

@@ -1,5 +1,5 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
-import { dockerChecks } from '../drivers/docker/host-checks.ts';
+import { dockerChecks, engineLogoutCheck } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
 import { logoutCheck } from '../host/lingering.ts';
 import { podLimitChecks } from '../host/pod-limits.ts';
@@ -42,9 +42,9 @@ async function checkDriver(driver: DriverName, stateDirectory: string): Promise<
 /** Adds the limits for many pods, which few clusters reach, and what a start reports only when it meets it. */
 export async function checkDriverAndLimits(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
   const checks = await checkDriver(driver, stateDirectory);
-  if (driver !== 'namespaces' || !isUsable(checks)) return checks;
-  const others = [await logoutCheck(), userCacheWarning(process.env)].filter((check) => check !== undefined);
-  return [...checks, ...others, ...podLimitChecks()];
+  if (driver === 'vagrant' || !isUsable(checks)) return checks;
+  const ofDriver = driver === 'docker' ? [await engineLogoutCheck()] : [await logoutCheck(), ...podLimitChecks()];
+  return [...checks, ...ofDriver, userCacheWarning(process.env)].filter((check) => check !== undefined);
 }
 
 export interface DriverChoice {

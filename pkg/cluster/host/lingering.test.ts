@@ -1,4 +1,5 @@
 import { replaceExports, SimulatedHost } from '../../base/testing/simulated-host/simulated-host.ts';
+import type { ClusterRecord } from '../state/formats.ts';
 
 const host = new SimulatedHost();
 const lingerFile = '/var/lib/systemd/linger/tester';
@@ -34,16 +35,24 @@ test.each([
   expect(await logoutCheck()).toMatchObject({ status: 'ok' });
   expect(host.files.exists(lingerFile)).toBe(false);
 
-  expect(await outliveLogout()).toContain('Enabled lingering');
-  expect(await outliveLogout()).toBeUndefined();
+  expect(await outliveLogout('/state')).toContain('Enabled lingering');
+  expect(await outliveLogout('/state')).toBeUndefined();
   expect(lastingCommand(['slirp4netns'])).toEqual(['systemd-run', '--', 'slirp4netns']);
+});
+
+test('a temporary cluster does not change the host', async () => {
+  const { outliveLogout } = await logIn({});
+  const { stateFiles } = await import('../state/layout.ts');
+  jest.spyOn(stateFiles.record, 'read').mockReturnValueOnce({ owner: { process: '1' } } as ClusterRecord);
+  expect(await outliveLogout('/state')).toBeUndefined();
+  expect(host.files.exists(lingerFile)).toBe(false);
 });
 
 test('without polkit, both give the command', async () => {
   const { logoutCheck, outliveLogout } = await logIn({ hasPolkit: false });
   const fix = 'run "sudo loginctl enable-linger tester"';
   expect(await logoutCheck()).toMatchObject({ status: 'warning', fix });
-  expect(await outliveLogout()).toContain(fix);
+  expect(await outliveLogout('/state')).toContain(fix);
 });
 
 test.each([
@@ -53,6 +62,6 @@ test.each([
 ])('%s needs no lingering', async (_, differences, uid) => {
   const { logoutCheck, outliveLogout, lastingCommand } = await logIn(differences, uid);
   expect(await logoutCheck()).toBeUndefined();
-  expect(await outliveLogout()).toBeUndefined();
+  expect(await outliveLogout('/state')).toBeUndefined();
   expect(lastingCommand(['slirp4netns'])).toEqual(['slirp4netns']);
 });

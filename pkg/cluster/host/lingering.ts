@@ -3,6 +3,7 @@
  * that. By default, polkit lets each user enable it, but a minimal server has no polkit.
  */
 import { existsSync } from 'node:fs';
+import { stateFiles } from '../state/layout.ts';
 import { delegatedScope, delegationProblem, hasUserManager, isBelowUserManager } from './cgroup-support.ts';
 import type { HostCheck } from './host-check.ts';
 import { runCommand } from './run-command.ts';
@@ -45,8 +46,10 @@ export async function logoutCheck(): Promise<HostCheck | undefined> {
 }
 
 /** Enables lingering if a cluster needs it. Returns a line for the user if that has changed the host, or has failed. */
-export async function outliveLogout(): Promise<string | undefined> {
+export async function outliveLogout(stateDirectory: string): Promise<string | undefined> {
   if (!(await needsLingering())) return undefined;
+  // A temporary cluster ends with its owner, so it is no reason to change the host.
+  if (stateFiles.record.read(stateDirectory)?.owner !== undefined) return undefined;
   if ((await ask('loginctl', '--no-ask-password', 'enable-linger', userName())) !== undefined) {
     return 'Enabled lingering, so that clusters keep running after you log out. "loginctl disable-linger" undoes this.';
   }

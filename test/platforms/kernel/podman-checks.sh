@@ -4,7 +4,7 @@
 start_podman() {
   local is_rootless=true scope=--user
   if [ "${login:?}" = root ]; then is_rootless=false scope=--system; fi
-  # Without this, a user's Podman and its containers end with the login.
+  # Otherwise a user's socket would end with this login.
   as_user loginctl enable-linger
   as_user systemctl $scope start podman.socket
   as_user 'podman info --format "{{.Version.Version}} {{.Host.CgroupsVersion}} {{.Host.CgroupManager}} {{.Host.Security.Rootless}}"' |

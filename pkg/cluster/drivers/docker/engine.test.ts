@@ -5,7 +5,7 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import { engineAddresses } from './engine-address.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
-import { dockerChecks, engineChecks } from './host-checks.ts';
+import { dockerChecks, engineChecks, isUserService } from './host-checks.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';
 
 let directory: string;
@@ -101,4 +101,13 @@ test("the container has all capabilities, as kind's has, unless the engine could
   const facts = await factsOf('Engine', {});
   expect({ ...nodeContainer.HostConfig, ...engineSettings(facts) }).not.toHaveProperty('CapDrop');
   expect(engineSettings({ ...facts, version: '20.10.24' }).CapDrop).toEqual(['SYS_RESOURCE']);
+});
+
+test.each([
+  ['a local rootless engine', ['name=rootless'], 'unix:///run/user/1000/docker.sock', true],
+  ["root's engine", [], 'unix:///var/run/docker.sock', false],
+  ['a remote rootless engine', ['name=rootless'], 'tcp://engine.example:2376', false],
+])('whether a logout can end the containers of %s', async (_, options, url, expected) => {
+  const facts = await factsOf('Engine', { SecurityOptions: options });
+  expect(isUserService(facts, { url, origin: '', options: {} })).toBe(expected);
 });

@@ -1,6 +1,7 @@
 import { errorMessage } from '../../../base/errors.ts';
 import type { HostCheck } from '../../host/host-check.ts';
 import type { Environment } from '../../host/host-user.ts';
+import { logoutCheck } from '../../host/lingering.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { remoteHostOf, type EngineAddress } from './engine-address.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
@@ -69,4 +70,16 @@ export async function dockerChecks(env: Environment = process.env): Promise<read
     const detail = err instanceof ClusterError ? err.message : errorMessage(err);
     return [{ name: 'container engine', status: 'failed', detail, ...fix }];
   }
+}
+
+/** Whether the engine is a service of this user on this host, so that a logout can end its containers. */
+export function isUserService({ isRootless, reachesHostLoopback }: EngineFacts, address: EngineAddress): boolean {
+  return isRootless && !reachesHostLoopback && remoteHostOf(address) === undefined;
+}
+
+export async function engineLogoutCheck(): Promise<HostCheck | undefined> {
+  const check = await logoutCheck();
+  if (check === undefined) return undefined;
+  const { docker, address } = await connectEngine(process.env);
+  return isUserService(await engineFacts(docker), address) ? check : undefined;
 }

@@ -46,7 +46,7 @@ import {
 import { containerd, prepareBoot, replaceService } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
-import { sandboxFiles, binFiles, cacheOf, nodeDirectory, stateFiles } from '../../state/layout.ts';
+import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
 import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
 import { usesHostTools } from '../../migration/running-sandbox.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
@@ -240,7 +240,8 @@ export class NamespaceDriver implements NodeDriver {
     const { stateDirectory } = this.#options;
     await claimDirectories(stateDirectory, 'sandbox', 'bin', 'cache');
     await this.network.check();
-    await this.#outliveLogout();
+    const logoutNotice = await outliveLogout(stateDirectory);
+    if (logoutNotice !== undefined) this.#options.progress?.note(logoutNotice);
     const plugins = await this.#installPrograms(progress);
     const seed = await this.#prepareImages(images, progress);
     if (this.#needsRestart(mounts) && this.hasSandbox) await shutDown();
@@ -251,13 +252,6 @@ export class NamespaceDriver implements NodeDriver {
     const nodes = await this.#startNodes({ hosts, plugins, seed }, progress);
     this.#startSharing();
     return nodes;
-  }
-
-  /** A temporary cluster ends with its owner, so it is no reason to change the host. */
-  async #outliveLogout(): Promise<void> {
-    if (stateFiles.record.read(this.#options.stateDirectory)?.owner !== undefined) return;
-    const notice = await outliveLogout();
-    if (notice !== undefined) this.#options.progress?.note(notice);
   }
 
   /** Returns the extra CNI plugins, which each node copies after it has booted. */
