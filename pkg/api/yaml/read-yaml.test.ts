@@ -122,6 +122,15 @@ test.each([
   ['18446744073709551615: a', 'unsupported map key'],
   ['a: | ...\n  b\nc: 1\n', 'did not find expected'],
   [']\n', 'yaml: did not find expected'],
+  ['a:\n-\tb\n', 'line 2: found character that cannot start any token'],
+  ['a: "b"\n\t\nc: d\n', 'line 2: found character that cannot start any token'],
+  ['a: b\n\t# note\n', 'line 2: found a tab character that violates indentation'],
+  ['a: |\n  \tb\n', 'found a tab character where an indentation space is expected'],
+  ['a: "\\/"\n', 'found unknown escape character'],
+  ['a: "\\ud83d\\ude00"\n', 'found invalid Unicode character escape code'],
+  ['a: &b.c d\n', 'did not find expected alphabetic or numeric character'],
+  ['args: [--listen, :8080]\n', 'did not find expected node content'],
+  ['args: [http://a/?b=c]\n', "did not find expected ',' or ']'"],
 ])('rejects %j', (text, message) => {
   expect(() => documents(text)).toThrow(message);
   expect(() => documents(text)).toThrow(YamlError);

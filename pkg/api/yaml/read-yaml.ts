@@ -7,7 +7,7 @@ import { compareUtf8 } from '../../base/bytes.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { endOfString } from '../../base/json-text.ts';
-import { runSliced } from '../../base/work.ts';
+import { runSliced, type Sliced } from '../../base/work.ts';
 import { DecodeError } from '../decode/errors.ts';
 import { parseJson, plainValue } from '../decode/json-text.ts';
 import { YamlError } from './errors.ts';
@@ -39,7 +39,7 @@ export function readYaml(input: Uint8Array | string, options: YamlOptions = {}):
 }
 
 /** As `readYaml`, but yields every few milliseconds, so that a server can serve other requests in between. */
-export function* readYamlSteps(input: Uint8Array | string, options: YamlOptions = {}): Generator<void, JsonValue> {
+export function* readYamlSteps(input: Uint8Array | string, options: YamlOptions = {}): Sliced<JsonValue> {
   const { text, conversion } = prepare(input, options);
   const json = mayBeJson(text) ? tryJson(text, conversion) : undefined;
   if (json !== undefined && 'value' in json) return json.value;
@@ -88,7 +88,7 @@ export function readTypedYaml(input: Uint8Array | string, type: YamlType): JsonV
   return decodeNode(reader, reader.root, type, '');
 }
 
-function* yamlDocument(text: string, conversion: Conversion, linesBefore: number): Generator<void, JsonValue> {
+function* yamlDocument(text: string, conversion: Conversion, linesBefore: number): Sliced<JsonValue> {
   const tree = yield* syntaxTree(text, conversion.limits, linesBefore);
   return yield* new TreeToJson(new TreeReader(tree, conversion, linesBefore), conversion).convert();
 }

@@ -1,6 +1,8 @@
 import { Composer, CST, Lexer, LineCounter, type ParsedNode, Parser } from 'yaml';
+import type { Sliced } from '../../base/work.ts';
 import { errorAtLine, YamlError } from './errors.ts';
 import { type YamlLimits, keyLengthMax } from './limits.ts';
+import { type ScannerError, ScannerRules } from './scanner-rules.ts';
 import { upstreamSyntaxError } from './syntax-messages.ts';
 import { LargeCollections } from './large-collections.ts';
 
@@ -85,14 +87,21 @@ class AliasTracker {
   }
 }
 
+/** Records the first error that only go-yaml has. */
+interface Scanned {
+  error?: ScannerError & { readonly offset: number };
+}
+
 /** Runs the package's lexer and parser to the end of the first document, and checks the limits after each token. */
 function* parseFirstDocument(
   text: string,
   lines: LineCounter,
   limits: YamlLimits,
   aliases: AliasTracker,
+  scanned: Scanned,
 ): Generator<void, CST.Token[]> {
   const parser = new Parser(lines.addNewLine);
+  const rules = new ScannerRules(parser.stack);
   lines.addNewLine(0);
   const found: CST.Token[] = [];
   let count = 0;
@@ -111,6 +120,8 @@ function* parseFirstDocument(
     if (lexeme === ':' && previous.length > keyLengthMax)
       return [{ type: 'error', offset: parser.offset, source: lexeme, message: 'The key is too long' }];
     previous = lexeme;
+    const error = rules.check(lexeme);
+    if (error !== undefined) scanned.error ??= { ...error, offset: parser.offset };
     const source = !isPlain && lexeme.startsWith('"') ? withStandardEscapes(lexeme) : lexeme;
     if (!isPlain) aliases.add(lexeme, parser.offset);
     isPlain = lexeme === CST.SCALAR;
@@ -153,12 +164,13 @@ export function tooDeep({ depthMax }: YamlLimits): YamlError {
 }
 
 /** Parses the first document of a text with LF line ends. All scalars stay text, and aliases stay unresolved. */
-export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: number): Generator<void, SyntaxTree> {
+export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: number): Sliced<SyntaxTree> {
   if (controlCharacter.test(text)) throw new YamlError('syntax', 'yaml: control characters are not allowed');
   const lines = new LineCounter();
   const lineOf = (offset: number): number => lines.linePos(offset).line;
   const aliases = new AliasTracker();
-  const tokens = yield* parseFirstDocument(text, lines, limits, aliases);
+  const scanned: Scanned = {};
+  const tokens = yield* parseFirstDocument(text, lines, limits, aliases, scanned);
   let first: YamlError | undefined;
   const fail = (code: string, message: string, offset: number): never => {
     const { unknown } = aliases;
@@ -193,5 +205,10 @@ export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: numbe
   large.restore(root);
   const stray = tokens.find((token) => token.type === 'error');
   if (stray !== undefined) fail('UNEXPECTED_TOKEN', stray.message, stray.offset);
+  if (scanned.error !== undefined) {
+    const { reason, offset, isOfParser } = scanned.error;
+    const line = lineOf(offset);
+    throw errorAtLine('syntax', reason, isOfParser === true || line === 1 ? line - 1 : line, linesBefore);
+  }
   return { root, text, lineOf };
 }

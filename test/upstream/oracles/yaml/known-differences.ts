@@ -29,14 +29,6 @@ const isReadToEnd = (text: string): boolean =>
 
 export const knownDifferences: KnownDifferences = [
   {
-    reason: 'tabs that YAML 1.2 allows',
-    applies: accepted(/\t/, /tab character|cannot start any token/),
-  },
-  {
-    reason: 'the escapes of JSON',
-    applies: accepted(/\\\/|\\ud/, /escape/),
-  },
-  {
     reason: 'the number of replacement characters for a !!binary value that is not UTF-8',
     applies: (difference) =>
       has(/!!binary/)(difference) &&
