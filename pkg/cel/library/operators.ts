@@ -74,7 +74,8 @@ function comparison(name: string, id: string, holds: (order: number) => boolean)
 function equality(wanted: boolean): Implementation {
   return (left, right) => {
     const same = equal(left as CelValue, right as CelValue);
-    return same instanceof Failure ? same : same === wanted;
+    // As in cel-go, values that cannot be compared are unequal for `!=`.
+    return wanted ? same : same !== true;
   };
 }
 

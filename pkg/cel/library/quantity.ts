@@ -13,14 +13,18 @@ class Amount {
   /** The exact value times 10^9. */
   readonly nano: bigint;
   readonly held: Held;
+  /** Upstream returns the result of `add` and `sub` as a pointer, which its equality does not recognize. */
+  readonly #isSum: boolean;
 
-  constructor({ nano, held }: Pick<ParsedQuantity, 'nano' | 'held'>) {
+  constructor({ nano, held }: Pick<ParsedQuantity, 'nano' | 'held'>, { isSum = false } = {}) {
+    this.#isSum = isSum;
     this.nano = nano;
     this.held = held;
   }
 
-  equals(other: unknown): boolean {
-    return other instanceof Amount && other.nano === this.nano;
+  equals(other: unknown): boolean | Failure {
+    if (!(other instanceof Amount)) return false;
+    return other.#isSum ? new Failure('no such overload') : other.nano === this.nano;
   }
 }
 
@@ -58,7 +62,7 @@ const sum =
         ? { nano: right * nanoScale, held: { value: right, exponent: 0, isSmall: true } }
         : amountOf(right);
     const total = { nano: own.nano + sign * nano, held: heldSum(own.held, { ...held, value: sign * held.value }) };
-    return new CelOpaque(quantityType.name, new Amount(total));
+    return new CelOpaque(quantityType.name, new Amount(total, { isSum: true }));
   };
 
 function asInteger(value: CelValue | undefined): Outcome {

@@ -81,19 +81,6 @@ export const knownDifferences: KnownDifferences = [
   },
   // The others are bugs in upstream.
   {
-    reason: 'a result of add() or sub() on the right of a comparison, where == fails and != is always true',
-    applies: anyOf(
-      allOf(
-        has(/ == .*\.(add|sub)\(/),
-        values((upstream, coxswain) => isError(upstream) && typeof coxswain === 'boolean'),
-      ),
-      allOf(
-        has(/ != .*\.(add|sub)\(/),
-        values((upstream, coxswain) => upstream === true && coxswain === false),
-      ),
-    ),
-  },
-  {
     reason: 'an optional value that loses its type in ?:, optMap() or an index',
     applies: allOf(
       has(/optMap|optFlatMap| \? .*(optional|\.\?|\[\?|first|last)|(optional\.|first|last).*\)(\[|\.\?)/),
