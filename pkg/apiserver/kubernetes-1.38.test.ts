@@ -162,6 +162,7 @@ test("a quota counts and limits the resources that a pod's devices add", async (
   await post(newer, '/api/v1/namespaces', { metadata: { name: 'devices' } });
   await post(newer, `${namespace}/pods`, { metadata: { name: 'gpu' }, spec: { containers: [container] } });
   await post(newer, `${namespace}/resourcequotas`, { metadata: { name: 'cpu' }, spec: { hard: { cpu: '2' } } });
+  await patch(newer, `${namespace}/resourcequotas/cpu/status`, { status: { hard: { cpu: '2' }, used: { cpu: '0' } } });
   const add = (cpu: string): Promise<Reply> =>
     patch(newer, `${namespace}/pods/gpu/status`, {
       status: { extraNodeAllocatableResources: [{ containerName: '', requests: { cpu }, limits: { cpu } }] },

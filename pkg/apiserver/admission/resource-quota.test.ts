@@ -80,10 +80,24 @@ describe('ResourceQuota', () => {
     ).resolves.toBeDefined();
   });
 
-  test('scopes select pods, and a quota that has not been counted yet applies at once', async () => {
+  test('a quota without a status limits nothing', async () => {
     const deps = await namespaceWith();
-    const { status: _status, ...fresh } = quota({ pods: '0' }, { scopes: ['BestEffort'] });
-    await put(deps, '', 'resourcequotas', fresh);
+    await put(deps, '', 'resourcequotas', { ...quota({ pods: '0' }), status: {} });
+    await expect(admit(deps, pod('a'))).resolves.toBeDefined();
+  });
+
+  test('a limit without a usage rejects the objects that it applies to', async () => {
+    const deps = await namespaceWith();
+    const hard = { pods: '5', 'count/pods': '5', secrets: '5' };
+    await put(deps, '', 'resourcequotas', { ...quota(hard), status: { hard, used: { pods: '0' } } });
+    await expect(admit(deps, pod('a'))).rejects.toMatchObject(
+      refusal('pods "a" is forbidden: status unknown for quota: q, resources: count/pods,pods'),
+    );
+  });
+
+  test('scopes select pods', async () => {
+    const deps = await namespaceWith();
+    await put(deps, '', 'resourcequotas', quota({ pods: '0' }, { scopes: ['BestEffort'] }));
     await expect(admit(deps, pod('a'))).rejects.toMatchObject(
       refusal('pods "a" is forbidden: exceeded quota: q, requested: pods=1, used: pods=0, limited: pods=0'),
     );

@@ -15,7 +15,7 @@ import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { DeviceClass } from '../../generated/types/resource-v1.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
-import { storageLocation, storedAt } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { ObjectKey } from '../storage/storage.ts';
 import { checkLimited, type LimitedResource } from './limited-resources.ts';
 import { podOf, forbid } from './plugin.ts';
@@ -29,9 +29,9 @@ const chargedOnUpdate = ['services', 'persistentvolumeclaims', 'pods', 'pods/res
  */
 export class ResourceQuotaPlugin implements AdmissionPlugin {
   readonly name = 'ResourceQuota';
-  readonly #deps: Pick<ServerDeps, 'storage' | 'clock' | 'features'>;
+  readonly #deps: Pick<ServerDeps, 'storage' | 'features'>;
   readonly #limited: readonly LimitedResource[];
-  constructor(deps: Pick<ServerDeps, 'storage' | 'clock' | 'features'>, limited: readonly LimitedResource[] = []) {
+  constructor(deps: Pick<ServerDeps, 'storage' | 'features'>, limited: readonly LimitedResource[] = []) {
     this.#deps = deps;
     this.#limited = limited;
   }
@@ -77,13 +77,13 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
       const names = Object.keys(hardOf(cached)).filter((name) => canUse(group, resource, name));
       if (names.length === 0 || !inScope(quota, group, resource, object)) continue;
       checkRequiredResources(attributes, cached, names);
+      checkCounted(attributes, cached, names);
       // An update that moves an object into the scope of a quota adds its whole usage.
       const charge = old === undefined || inScope(quota, group, resource, old) ? growth : usage;
       const requested = withoutZeros(masked(charge, Object.keys(hardOf(cached))));
       if (Object.keys(requested).length === 0) continue;
-      const counted = await this.#counted(attributes, cached, names, context);
-      if (attributes.dryRun) checkRoom(attributes, counted(cached), requested);
-      else charges.push({ key, requested, counted });
+      if (attributes.dryRun) checkRoom(attributes, cached, requested);
+      else charges.push({ key, requested });
     }
     await this.#charge(attributes, charges);
   }
@@ -91,15 +91,15 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
   /** Charges all quotas or none: a request that one quota rejects must not consume the others. */
   async #charge(attributes: AdmissionAttributes, charges: readonly Charge[]): Promise<void> {
     if (charges.length > 1)
-      for (const { key, requested, counted } of charges) {
+      for (const { key, requested } of charges) {
         const current = await this.#deps.storage.get(storedAt('', 'resourcequotas'), key);
-        if (current !== undefined) checkRoom(attributes, counted(current.object), requested);
+        if (current !== undefined) checkRoom(attributes, current.object, requested);
       }
     // Another request may have consumed the remaining quota since the check.
     const done: Charge[] = [];
     try {
       for (const charge of charges) {
-        await this.#change(charge.key, (quota) => charged(attributes, charge.counted(quota), charge.requested));
+        await this.#change(charge.key, (quota) => charged(attributes, quota, charge.requested));
         done.push(charge);
       }
     } catch (err) {
@@ -136,37 +136,6 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
       pods: pods.items.map(({ object }) => podOf(object)),
     };
   }
-
-  /**
-   * Fills in usage that the quota controller has not counted yet, by counting the existing objects of this resource. So
-   * a new quota applies at once; later changes, such as deletions, are counted by the controller.
-   */
-  async #counted(
-    { group, resource, namespace }: AdmissionAttributes,
-    quota: JsonObject,
-    names: readonly string[],
-    context: UsageContext,
-  ): Promise<(quota: JsonObject) => JsonObject> {
-    const unknown = names.filter((name) => usedOf(quota)[name] === undefined);
-    if (unknown.length === 0) return (current) => current;
-    const stored = storageLocation(group, resource);
-    const items =
-      stored === undefined ? [] : (await this.#deps.storage.list(stored, { namespace, match: 'latest' })).items;
-    const then = { ...context, nowMs: this.#deps.clock.nowMs() };
-    let found: ResourceList = Object.fromEntries(unknown.map((name) => [name, '0']));
-    for (const item of items) {
-      if (inScope(quota as ResourceQuota, group, resource, item.object))
-        found = addUsage(found, masked(quotaUsageOf(group, resource, item.object, then), unknown));
-    }
-    return (current) => ({
-      ...current,
-      status: {
-        ...(isJsonObject(current['status']) ? current['status'] : {}),
-        hard: hardOf(current),
-        used: { ...found, ...usedOf(current) },
-      },
-    });
-  }
 }
 
 /** A plain pod update can only change whether the pod has a deadline, which moves it to the Terminating scope. */
@@ -190,14 +159,19 @@ function checkRequiredResources(attributes: AdmissionAttributes, quota: JsonObje
     throw forbid(attributes, `failed quota: ${String(at(quota, 'metadata', 'name'))}: ${missing}`);
 }
 
+function checkCounted(attributes: AdmissionAttributes, quota: JsonObject, names: readonly string[]): void {
+  const used = usedOf(quota);
+  if (names.every((name) => used[name] !== undefined)) return;
+  const quotaName = String(at(quota, 'metadata', 'name'));
+  throw forbid(attributes, `status unknown for quota: ${quotaName}, resources: ${names.toSorted().join(',')}`);
+}
+
 class QuotaNotFound extends Error {}
 
 /** The usage that a request adds to one quota. */
 interface Charge {
   readonly key: ObjectKey;
   readonly requested: ResourceList;
-  /** Fills in usage that the quota controller has not counted yet. */
-  readonly counted: (quota: JsonObject) => JsonObject;
 }
 
 function increaseOf(usage: ResourceList, before: ResourceList): ResourceList {
@@ -213,9 +187,9 @@ function withoutZeros(list: ResourceList): ResourceList {
   return Object.fromEntries(Object.entries(list).filter(([, value]) => !isZeroQuantity(value)));
 }
 
-/** The status of a new quota is empty until the quota controller has processed it; its spec applies until then. */
+/** A new quota limits nothing until the quota controller has copied its spec to its status. */
 function hardOf(quota: JsonObject): ResourceList {
-  const hard = at(quota, 'status', 'hard') ?? at(quota, 'spec', 'hard');
+  const hard = at(quota, 'status', 'hard');
   return isJsonObject(hard) ? (hard as ResourceList) : {};
 }
 
