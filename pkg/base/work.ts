@@ -15,8 +15,17 @@ export class WorkLimitError extends Error {
   }
 }
 
-/** Work that can pause at each `yield`. */
-export type Sliced<T> = Generator<void, T, void>;
+/** Work that can pause at each `yield`. It must not resume before a promise that it has yielded is fulfilled. */
+export type Sliced<T> = Generator<Promise<void> | void, T, void>;
+
+/** The `await` of sliced work. */
+export function* awaited<T>(value: T | Promise<T>): Sliced<T> {
+  if (!(value instanceof Promise)) return value;
+  let outcome: PromiseSettledResult<T> | undefined;
+  yield Promise.allSettled([value]).then(([settled]) => void (outcome = settled));
+  if (outcome?.status === 'fulfilled') return outcome.value;
+  throw outcome?.reason ?? new Error('sliced work was resumed before its promise was settled');
+}
 
 let left = Infinity;
 

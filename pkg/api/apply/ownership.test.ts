@@ -17,7 +17,7 @@ import { parentFieldsOf, scaleFieldsOf } from './scale-fields.ts';
 import { shapeOfType } from './schema.ts';
 import { equalExceptTimes } from './equal-except-times.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
-import { runSliced } from '../../base/work.ts';
+import { awaited, runSliced } from '../../base/work.ts';
 
 const applyConfiguration = (...given: Parameters<typeof applyInSteps>) => runSliced(applyInSteps(...given));
 const trackUpdate = (...given: Parameters<typeof trackInSteps>) => runSliced(trackInSteps(...given));
@@ -35,7 +35,7 @@ function scope(typeName: string, manager: string, more: Partial<WriteScope> = {}
     filter: undefined,
     manager,
     now: '2026-01-01T00:00:00Z',
-    versions: { shape: (version) => (version === 'v1' ? shape : undefined), convert: (object) => object },
+    versions: { shape: (version) => (version === 'v1' ? shape : undefined), convert: (object) => awaited(object) },
     ...more,
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Moves fields between managers when an object is written. Synchronous and pure: takes the object before, the object
+ * Moves fields between managers when an object is written. Takes the object before, the object
  * after or the applied configuration, and the managers; returns the managers after the write.
  *
  *   update: the writer owns the fields that it changed or added. Other managers lose those fields, and removed ones.
@@ -12,6 +12,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { withAtomicFields } from './atomic-fields.ts';
 import { compareObjects, type FieldComparison } from './compare.ts';
 import { conflictsOf, type Conflict, type ConflictingFields } from './conflicts.ts';
+import { ApplyError } from './errors.ts';
 import {
   difference,
   differenceWithBelow,
@@ -33,8 +34,8 @@ import type { Sliced } from '../../base/work.ts';
 export interface Versions {
   /** Returns undefined for a version that is no longer served; managers lose their fields in it. */
   readonly shape: (apiVersion: string) => Shape | undefined;
-  /** Converts an object to another version that has a shape. */
-  readonly convert: (object: JsonObject, from: string, to: string) => JsonObject;
+  /** Converts an object to another version that has a shape. Throws ApplyError if it cannot. */
+  readonly convert: (object: JsonObject, from: string, to: string) => Sliced<JsonObject>;
 }
 
 /**
@@ -82,6 +83,24 @@ interface Released {
   readonly conflicting: ConflictingFields;
 }
 
+/** Compares the objects in another version. Returns undefined if that is no longer served. */
+function* compareIn(
+  version: string,
+  { versions, apiVersion, filter }: WriteContext,
+  before: JsonObject,
+  after: JsonObject,
+): Sliced<FieldComparison | undefined> {
+  const shape = versions.shape(version);
+  if (shape === undefined) return undefined;
+  const convertedBefore = yield* versions.convert(before, apiVersion, version);
+  try {
+    const comparison = compareObjects(shape, convertedBefore, yield* versions.convert(after, apiVersion, version));
+    return filteredComparison(comparison, filter?.isForOwnVersion === true ? undefined : filter);
+  } catch (err) {
+    throw err instanceof ApplyError ? new ApplyError(err.code, `failed to convert new object: ${err.message}`) : err;
+  }
+}
+
 /** Compares the objects and removes the changed fields from every manager but the writer. */
 function* releaseChangedFields(
   writing: WriteContext,
@@ -89,28 +108,11 @@ function* releaseChangedFields(
   after: JsonObject,
   managers: Managers,
 ): Sliced<Released> {
-  const { versions, apiVersion, shape, filter } = writing;
+  const { apiVersion, shape, filter } = writing;
   const self = managerId(writing.writer);
   const comparison = filteredComparison(compareObjects(shape, before, after), filter);
   yield;
   const comparisons = new Map<string, FieldComparison | undefined>([[apiVersion, comparison]]);
-  const comparisonIn = (version: string): FieldComparison | undefined => {
-    if (comparisons.has(version)) return comparisons.get(version);
-    const other = versions.shape(version);
-    const made =
-      other === undefined
-        ? undefined
-        : filteredComparison(
-            compareObjects(
-              other,
-              versions.convert(before, apiVersion, version),
-              versions.convert(after, apiVersion, version),
-            ),
-            filter?.isForOwnVersion === true ? undefined : filter,
-          );
-    comparisons.set(version, made);
-    return made;
-  };
   const kept = new Map<string, Ownership>();
   const contested = new Map<string, { readonly owner: ManagerName; readonly fields: FieldSet }>();
   for (const [id, owner] of managers) {
@@ -119,7 +121,10 @@ function* releaseChangedFields(
       continue;
     }
     yield;
-    const changes = comparisonIn(owner.apiVersion);
+    if (!comparisons.has(owner.apiVersion)) {
+      comparisons.set(owner.apiVersion, yield* compareIn(owner.apiVersion, writing, before, after));
+    }
+    const changes = comparisons.get(owner.apiVersion);
     if (changes === undefined) continue;
     const lost = union(intersection(owner.fields, changes.modified), intersection(owner.fields, changes.added));
     if (!hasNoFields(lost)) contested.set(id, { owner: owner.name, fields: lost });
@@ -212,7 +217,7 @@ function* prune(
   const { versions, apiVersion } = writing;
   const shape = versions.shape(last.apiVersion);
   if (shape === undefined) return merged;
-  const whole = last.apiVersion === apiVersion ? merged : versions.convert(merged, apiVersion, last.apiVersion);
+  const whole = last.apiVersion === apiVersion ? merged : yield* versions.convert(merged, apiVersion, last.apiVersion);
   const lastFields = withParents(last.fields, shape);
   let pruned = removeFields(shape, whole, lastFields);
   yield;
@@ -228,7 +233,7 @@ function* prune(
   const dangling = intersection(difference(had, yield* fieldsWithParents(shape, pruned)), lastFields);
   yield;
   const result = removeFields(shape, whole, dangling);
-  return last.apiVersion === apiVersion ? result : versions.convert(result, last.apiVersion, apiVersion);
+  return last.apiVersion === apiVersion ? result : yield* versions.convert(result, last.apiVersion, apiVersion);
 }
 
 interface Pruning {
@@ -249,13 +254,13 @@ function* addBackClaimed(
 ): Sliced<JsonObject> {
   const shape = versions.shape(version);
   if (shape === undefined) return pruned;
-  const there = version === of ? whole : versions.convert(whole, of, version);
-  const left = version === of ? pruned : versions.convert(pruned, of, version);
+  const there = version === of ? whole : yield* versions.convert(whole, of, version);
+  const left = version === of ? pruned : yield* versions.convert(pruned, of, version);
   const had = yield* fieldsWithParents(shape, there);
   const gone = difference(had, union(yield* fieldsWithParents(shape, left), withParents(claimed, shape)));
   yield;
   const result = removeFields(shape, there, gone);
-  return version === of ? result : versions.convert(result, version, of);
+  return version === of ? result : yield* versions.convert(result, version, of);
 }
 
 function* fieldsWithParents(shape: Shape, object: JsonObject): Sliced<FieldSet> {

@@ -188,6 +188,38 @@ test('objects written in one version can be read in the other, and are stored in
   expect(calls).toEqual([]);
 });
 
+describe('managers of different versions', () => {
+  const apply = (path: string, query: string, body: object): ReturnType<LiveServer['send']> =>
+    server.send('PATCH', `${path}?${query}`, { body, headers: { 'content-type': 'application/apply-patch+yaml' } });
+
+  test('conflict over a field that the webhook renames', async () => {
+    await apply(`${v1}/owned`, 'fieldManager=old', thing('owned', 'v1', { color: 'red' }));
+    const conflict = await apply(`${v2}/owned`, 'fieldManager=new', thing('owned', 'v2', { colour: 'blue' }));
+    expect(conflict.body['message']).toBe('Apply failed with 1 conflict: conflict with "old": .spec.color');
+    const forced = await apply(`${v2}/owned`, 'fieldManager=new&force=true', thing('owned', 'v2', { colour: 'blue' }));
+    expect(forced.body['metadata']).toMatchObject({ managedFields: [{ manager: 'new' }] });
+  });
+
+  test('an apply removes the field that its manager applied under the former name', async () => {
+    await apply(`${v1}/moved`, 'fieldManager=a', thing('moved', 'v1', { color: 'red', count: 1 }));
+    const reply = await apply(`${v2}/moved`, 'fieldManager=a', thing('moved', 'v2', { count: 1 }));
+    expect(reply.body['spec']).toEqual({ count: 1 });
+  });
+
+  test("an apply fails if a field does not fit another manager's version", async () => {
+    await apply(`${v1}/unfit`, 'fieldManager=old', thing('unfit', 'v1', { count: 1 }));
+    result = (review) => {
+      const { request, apiVersion } = review;
+      const convertedObjects = request.objects.map((object) => ({ ...object, apiVersion: request.desiredAPIVersion }));
+      const response = { uid: request.uid, result: { status: 'Success' }, convertedObjects };
+      return { kind: 'ConversionReview', apiVersion, response };
+    };
+    const reply = await apply(`${v2}/unfit`, 'fieldManager=new', thing('unfit', 'v2', { colour: 'blue' }));
+    expect(reply.status).toBe(500);
+    expect(reply.body['message']).toBe('failed to convert new object: .spec.colour: field not declared in schema');
+  });
+});
+
 test('an invalid response is reported with its cause', async () => {
   await server.send('POST', v1, { body: thing('c', 'v1', { color: 'red' }) });
   const failing = async (next: Responder, name: string): Promise<unknown> => {

@@ -12,7 +12,7 @@ import type { KindSchema } from '../resources/kind-schema.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { groupVersion, qualifiedResource } from '../contracts/stored-resources.ts';
 import type { StorageResource } from '../storage/storage.ts';
-import type { VersionConverter } from './converter.ts';
+import type { VersionConverter } from '../contracts/version-converter.ts';
 import { isTrue, type Definition, type VersionSpec } from '../../api/kinds/apiextensions/definition.ts';
 import { createTranslator } from './translator.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
@@ -80,7 +80,7 @@ export function servedVersions(
         schema,
         { ...raw, storageVersion: apiVersion, translator },
         raw.storageVersion,
-        { ...life, rules: parts.rules(schema), features: parts.features },
+        { ...life, converter, rules: parts.rules(schema), features: parts.features },
       );
     });
 }
@@ -92,11 +92,16 @@ function serve(
   storage: StorageResource,
   storedVersion: string,
   {
+    converter,
     rules,
     features,
     retired,
     terminating,
-  }: ServingLifecycle & Pick<ServingParts, 'features'> & { readonly rules: ValidationRules | undefined },
+  }: ServingLifecycle &
+    Pick<ServingParts, 'features'> & {
+      readonly converter: VersionConverter;
+      readonly rules: ValidationRules | undefined;
+    },
 ): ServedResource {
   const { group, accepted, namespaced } = definition;
   const row = rowOf(definition, version, storedVersion);
@@ -129,6 +134,7 @@ function serve(
     ...(warning === undefined ? {} : { deprecation: { warning, removedRelease: '' } }),
     custom: {
       terminating,
+      converter,
       listKind: accepted.listKind,
       ...(version.scale === undefined ? {} : { scale: version.scale }),
       source: version.schema,

@@ -4,7 +4,7 @@ import { setSchemaDefaults } from '../../api/structural/defaulting.ts';
 import type { StructuralSchema } from '../../api/structural/schema.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { VersionTranslator } from '../storage/storage.ts';
-import type { VersionConverter } from './converter.ts';
+import type { VersionConverter } from '../contracts/version-converter.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 export interface TranslatorOptions {

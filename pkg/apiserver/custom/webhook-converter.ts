@@ -8,7 +8,8 @@ import { ApiError } from '../contracts/api-error.ts';
 import { setMeta } from '../contracts/object-meta.ts';
 import { targetOf } from '../webhook/target-of.ts';
 import type { WebhookClient } from '../webhook/webhook-client.ts';
-import { renamingConverter, type VersionConverter } from './converter.ts';
+import type { VersionConverter } from '../contracts/version-converter.ts';
+import { renamingConverter } from './converter.ts';
 
 const timeoutMs = 30_000;
 const knownVersions: ReadonlySet<string> = new Set(['v1', 'v1beta1']);

@@ -1,5 +1,6 @@
 import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
+import { shapeProblem } from '../../api/apply/check-applied.ts';
 import { ApplyError } from '../../api/apply/errors.ts';
 import {
   applyConfiguration,
@@ -15,6 +16,7 @@ import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
 import { formatTime, parseTime } from '../../api/meta/time.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ApiError, badRequest, plainError } from '../contracts/api-error.ts';
+import type { VersionConverter } from '../contracts/version-converter.ts';
 import { withKind } from './decode.ts';
 import type { Target } from './target.ts';
 import { toServed, toStored } from '../resources/conversion.ts';
@@ -22,7 +24,7 @@ import { metaText, setMeta } from '../contracts/object-meta.ts';
 import { clientName } from '../contracts/header-lines.ts';
 import { isPlainManager, type WriteOptions } from './request-options.ts';
 import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
-import { runSliced, type Sliced } from '../../base/work.ts';
+import { awaited, runSliced, type Sliced } from '../../base/work.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import { withTrackedEmptyFields } from '../../api/decode/empty-fields.ts';
 import { orderFields } from '../../api/codec/canonical.ts';
@@ -70,11 +72,28 @@ function versionsOf(table: ResourceTable, { resource }: ServedResource): Version
       const found = find(apiVersion);
       return found?.schema.shape;
     },
-    convert: (object, from, to) => {
-      const [source, wanted] = [find(from), find(to)];
-      return source === undefined || wanted === undefined ? object : inVersion(wanted, toStored(source, object));
+    *convert(object, from, to) {
+      const source = find(from);
+      const wanted = find(to);
+      if (source === undefined || wanted === undefined) return object;
+      if (wanted.custom === undefined) return inVersion(wanted, toStored(source, object));
+      const converted = yield* convertCustom(wanted.custom.converter, object, to);
+      const problem = shapeProblem(wanted.schema.shape, converted);
+      if (problem !== undefined) throw new ApplyError('internal', problem);
+      return converted;
     },
   };
+}
+
+/** Unlike a conversion for storage, this one keeps the fields that the other version lacks. */
+function* convertCustom(converter: VersionConverter, object: JsonObject, apiVersion: string): Sliced<JsonObject> {
+  if (converter.immediate !== undefined) return converter.immediate(object, apiVersion);
+  try {
+    const [converted = object] = yield* awaited(converter.convert([object], apiVersion));
+    return converted;
+  } catch (err) {
+    throw err instanceof ApiError ? new ApplyError('internal', err.message) : err;
+  }
 }
 
 const madeVersions = new WeakMap<ServedResource, Versions>();

@@ -6,6 +6,7 @@ import type { KindRow, SubresourceRow } from '../../generated/schema-types.ts';
 import type { KindBehavior } from '../../api/behavior.ts';
 import type { ScalePaths } from '../../api/structural/scale.ts';
 import type { JsonObject } from '../../base/json.ts';
+import type { VersionConverter } from '../contracts/version-converter.ts';
 import type { StorageResource } from '../storage/storage.ts';
 import { versionedResourceName } from './api-selection.ts';
 import { deprecationOf, type Deprecation } from './deprecation.ts';
@@ -51,6 +52,7 @@ export interface ServedResource {
 export interface CustomServing {
   /** Returns true while the CRD is being deleted, when no objects can be created. */
   terminating(): boolean;
+  readonly converter: VersionConverter;
   readonly listKind: string;
   readonly scale?: ScalePaths;
   /** The schema as written in the CRD. */

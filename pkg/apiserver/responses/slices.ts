@@ -47,15 +47,16 @@ function resumeOldest(): void {
 
 /** Runs each step under the limit of work, and pauses between the steps of a heavy request. */
 export async function inSlices<T>(load: Workload, steps: Sliced<T>): Promise<T> {
-  const advance = (): IteratorResult<void, T> => {
+  const advance = (): IteratorResult<Promise<void> | void, T> => {
     let step = steps.next();
-    while (step.done !== true && !isHeavy(load) && !shouldYield()) step = steps.next();
+    while (step.done !== true && step.value === undefined && !isHeavy(load) && !shouldYield()) step = steps.next();
     return step;
   };
   for (;;) {
     if (isHeavy(load)) await pause(load);
     const step = withinWork(advance, load);
     if (step.done === true) return step.value;
+    if (step.value !== undefined) await step.value;
   }
 }
 

@@ -10,7 +10,7 @@ import { withKind, type ExpectedKind } from '../objects/decode.ts';
 import type { Target } from '../objects/target.ts';
 import { applyErrors, fieldsFormatOf, managerOf } from '../objects/managed-fields.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
-import { runSliced } from '../../base/work.ts';
+import { awaited, runSliced } from '../../base/work.ts';
 
 function scopeOf(target: Target, expected: ExpectedKind, manager: string): WriteScope {
   const { shape } = expected.schema;
@@ -23,7 +23,10 @@ function scopeOf(target: Target, expected: ExpectedKind, manager: string): Write
     filter: undefined,
     manager,
     now: formatTime(target.server.clock.nowMs()),
-    versions: { shape: (version) => (version === apiVersion ? shape : undefined), convert: (object) => object },
+    versions: {
+      shape: (version) => (version === apiVersion ? shape : undefined),
+      convert: (object) => awaited(object),
+    },
   };
 }
 

@@ -1,8 +1,7 @@
 import { at } from '../../../pkg/api/behavior.ts';
 import { jsonText } from '../../../pkg/base/json-text.ts';
-import { isJsonObject, objectOrEmpty, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
-import { sameJson } from '../../../pkg/base/same-json.ts';
 import { findKnown, type KnownDifference } from '../known-difference.ts';
 import type { Difference } from './compare.ts';
 import {
@@ -38,16 +37,6 @@ interface VersionedCrd {
 
 function versionsOf(crd: string): readonly JsonObject[] {
   return (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
-}
-
-/** Whether a step names a field of the spec that a version of the case's CRD lacks, or has with another schema. */
-function namesFieldThatVaries({ steps: [crd = '{}', ...writes] }: ObservedDifference): boolean {
-  const specs = versionsOf(crd).map((version) =>
-    objectOrEmpty(at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties')),
-  );
-  const varies = (field: string): boolean => specs.some((spec) => !sameJson(spec[field], specs[0]?.[field]));
-  const fields = specs.flatMap((spec) => Object.keys(spec)).filter(varies);
-  return fields.some((field) => writes.some((step) => new RegExp(`["/]${field}"`).test(step)));
 }
 
 function hasListForString(schema: JsonValue | undefined, value: JsonValue | undefined): boolean {
@@ -112,24 +101,6 @@ const inEveryVersion: readonly KnownDifference<ObservedDifference>[] = [
       upstream: /^-?922337203685477580[78]$/,
       coxswain: /^-?\d[\d.e+]*$/,
       condition: ({ coxswain }) => Math.abs(Number(coxswain)) >= 2 ** 63,
-    }),
-  },
-  {
-    reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
-    applies: matches({
-      difference: /^returns Thing with extra metadata\.managedFields\n/,
-      upstream: nothing,
-      coxswain: managers,
-      steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
-    }),
-  },
-  {
-    reason: "Upstream does not record a write's fields if one of them does not fit another manager's version.",
-    applies: matches({
-      difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
-      ...onEitherSide(partOfManagedFields),
-      steps: /\/v1\/(namespaces\/plain\/)?things\/.*\/v2\/|\/v2\/(namespaces\/plain\/)?things\/.*\/v1\//,
-      condition: namesFieldThatVaries,
     }),
   },
   {

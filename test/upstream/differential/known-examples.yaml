@@ -9,15 +9,6 @@
   steps: [{renewTime: '0001-01-01T00:00:00Z'}]
 - signature: returns Table with other rows.cells
   detail: '.body.rows[0].cells[1]: 1e+30, but upstream has -9223372036854775808'
-- signature: returns Thing with extra metadata.managedFields
-  detail: '.body.metadata.managedFields: [{"manager":"a"}], but upstream has nothing'
-  steps: [{path: /v1/things}, {path: /v2/things/a}]
-- signature: returns Thing with extra owner of spec.property
-  detail: '.body.metadata.managedFields[0].fieldsV1.f:spec.f:p1: {}, but upstream has nothing'
-  steps:
-    - body: {spec: {versions: [{schema: {openAPIV3Schema: {properties: {spec: {properties: {p1: {}}}}}}}, {}]}}
-    - {path: /v2/things/a}
-    - {path: /v1/things/a, body: {spec: {p1: 1}}}
 - signature: returns Thing with extra owner of spec
   detail: '.body.metadata.managedFields[0].fieldsV1.f:spec: {}, but upstream has nothing'
   steps:

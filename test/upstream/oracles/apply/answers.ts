@@ -5,7 +5,7 @@ import { metadataOf } from '../../../../pkg/api/meta/accessors.ts';
 import { structuralOf } from '../../../../pkg/api/structural/schema.ts';
 import { resourceShape } from '../../../../pkg/api/structural/shape.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
-import { runSliced } from '../../../../pkg/base/work.ts';
+import { awaited, runSliced } from '../../../../pkg/base/work.ts';
 import type { Answers, KnownDifferences } from '../oracle.ts';
 
 interface Write {
@@ -28,7 +28,7 @@ function scopeOf({ schemas, object: { apiVersion }, manager }: Write): WriteScop
   );
   const versions: WriteScope['versions'] = {
     shape: (version) => shapes.get(version),
-    convert: (object, _, to) => ({ ...object, apiVersion: to }),
+    convert: (object, _, to) => awaited({ ...object, apiVersion: to }),
   };
   const shape = shapes.get(apiVersion) ?? {};
   return { kind: 'Thing', apiVersion, shape, versions, subresource: '', filter: undefined, manager, now };
