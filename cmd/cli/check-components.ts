@@ -7,7 +7,7 @@ import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
-import { componentNames, type ComponentArg, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
+import { componentNames, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { sharedDiskSettings } from '../../pkg/cluster/config/shared-disk.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
 import { proxySettings } from '../../pkg/proxy/settings.ts';
@@ -27,7 +27,7 @@ import { nodeLabels } from '../kubelet/flag-values.ts';
 import { kubeletOptions } from '../kubelet/options.ts';
 import { fieldsOutsideLimits, settingsWithFlags } from '../kubelet/settings.ts';
 import { checkQuickArgs } from '../single-node/component-args.ts';
-import { optionsOfArgs } from './component-options.ts';
+import { impliedApiserverArgs, optionsOfArgs } from './component-options.ts';
 import { checkFlagFileContents } from './check-flag-files.ts';
 import { checkKubeadmPatches, patchedFields } from './check-patches.ts';
 
@@ -107,13 +107,6 @@ export const flagTables: Readonly<Record<ComponentName, FlagTable>> = {
   'kube-proxy': { rows: proxyOptions, check: checkProxy },
 };
 
-/** Returns the flags of a cluster that the checks depend on. Without a mode, an API server allows every request. */
-function impliedArgs(component: ComponentName, args: readonly ComponentArg[]): readonly ComponentArg[] {
-  const choosesAuthorizers = args.some(({ name }) => /^authorization-(mode|config)$/.test(name));
-  if (component !== 'kube-apiserver' || choosesAuthorizers) return [];
-  return [{ component, name: 'authorization-mode', value: 'Node,RBAC' }];
-}
-
 /** Checks the command line of a component on each node that has its own flags, and on the others. */
 function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string[] {
   const { rows, check } = flagTables[component];
@@ -121,9 +114,10 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
   if (args.some(({ name }) => name === 'emulated-version'))
     throw new OptionError('--emulated-version: use --kubernetes-version, which sets it for all components');
   const version = { name: 'emulated-version', value: versionOf(spec) };
+  const implied = component === 'kube-apiserver' ? impliedApiserverArgs(args) : [];
   const nodes = new Set(args.length === 0 ? [undefined] : args.map(({ node }) => node));
   return [...nodes].flatMap((name) => {
-    const own = [...impliedArgs(component, args), ...args.filter(({ node }) => node === undefined || node === name)];
+    const own = [...implied, ...args.filter(({ node }) => node === undefined || node === name)];
     const options = optionsOfArgs(rows, component === 'etcd' ? own : [version, ...own]);
     return [
       ...checkFlags(options),

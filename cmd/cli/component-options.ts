@@ -16,3 +16,13 @@ export function optionsOfArgs(
   }
   return new Options(table, given, []);
 }
+
+/** Returns the flags that kubeadm gives an API server before `args`, and that change which requests it accepts. */
+export function impliedApiserverArgs(args: readonly ComponentArg[]): readonly ComponentArg[] {
+  const component = 'kube-apiserver';
+  const privileged = { component, name: 'allow-privileged', value: 'true' } as const;
+  const choosesAuthorizers = args.some(({ name }) => /^authorization-(mode|config)$/.test(name));
+  return choosesAuthorizers
+    ? [privileged]
+    : [privileged, { component, name: 'authorization-mode', value: 'Node,RBAC' }];
+}

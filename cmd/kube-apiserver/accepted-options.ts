@@ -4,11 +4,9 @@ const oneVersion = 'only the APIs of the emulated version are served';
 const ownWatch = 'the etcd connection is monitored with keepalive pings';
 const noCoordination = 'leader election is not coordinated by the server';
 const noPeerProxy = 'every server of a cluster serves the same versions';
-const leases = 'the endpoints of the kubernetes Service always follow the leases of the servers';
 const noTracing = 'tracing is not supported';
 
 const warned: readonly AcceptedFlag[] = [
-  ['external-hostname', 'string', '', 'no document contains the host name of this server'],
   ['livez-grace-period', 'duration', '0s', '/livez succeeds from the start'],
   ['shutdown-send-retry-after', 'bool', 'false', 'during shutdown /readyz fails and requests are still served'],
   [
@@ -36,8 +34,6 @@ const warned: readonly AcceptedFlag[] = [
   ['enable-endpoint-load-metrics', 'bool', 'false', 'responses do not report the load of the server'],
   ['debug-socket-path', 'string', '', "Go profiling is not available; use Node.js's --inspect"],
   ['default-watch-cache-size', 'int', '100', 'the size of the cache follows the number of objects'],
-  ['endpoint-reconciler-type', 'string', 'lease', leases, { choices: ['lease', 'master-count', 'none'] }],
-  ['apiserver-count', 'int', '1', leases, { range: [1, Infinity] }],
   ['kubelet-port', 'int', '10250', "kubelets are reached at the port in their Node's status"],
   ['coordinated-leadership-lease-duration', 'duration', '15s', noCoordination],
   ['coordinated-leadership-renew-deadline', 'duration', '10s', noCoordination],

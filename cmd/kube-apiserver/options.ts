@@ -209,6 +209,25 @@ export const optionRows: readonly OptionRow[] = [
     description:
       'Turn built-in APIs on or off, as KEY=true|false. A key is GROUP/VERSION, GROUP/VERSION/RESOURCE, api/all, api/ga, api/beta or api/alpha.',
   },
+  {
+    name: 'apiserver-count',
+    type: 'int',
+    default: '1',
+    range: [1, Infinity],
+    description: 'Number of API servers. With more than one, a new CRD is established after five seconds.',
+  },
+  {
+    name: 'endpoint-reconciler-type',
+    type: 'string',
+    default: 'lease',
+    choices: ['lease', 'master-count', 'none'],
+    description: 'With none, leave the endpoints of the kubernetes Service alone. Otherwise, list the running servers.',
+  },
+  {
+    name: 'external-hostname',
+    type: 'string',
+    description: 'Host, with an optional port, of this server in discovery documents. Default: the advertise address.',
+  },
   { name: 'event-ttl', type: 'duration', default: '1h', description: 'How long events are kept.' },
   {
     name: 'max-requests-inflight',

@@ -2,6 +2,7 @@ import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { parseOptions, type Options } from '../../pkg/base/options.ts';
 import { readFeatures } from '../../pkg/api/features/read-features.ts';
 import { optionRows } from './options.ts';
+import { sharedConfig } from './shared-config.ts';
 import {
   auditConfig,
   authenticationConfig,
@@ -153,4 +154,9 @@ test.each(['30000', '0-1', '2-1', '1-65536'])('rejects the node port range %s', 
 
 test.each(['--oidc-required-claim=team=a', '--oidc-signing-algs=ES256'])('%s is not ignored beside a file', (flag) => {
   expect(() => authenticationConfig(given('--authentication-config=f', flag))).toThrow('needs --oidc-issuer-url');
+});
+
+test('privileged containers need --allow-privileged', () => {
+  expect(sharedConfig(given()).features.allowsPrivileged).toBe(false);
+  expect(sharedConfig(given('--allow-privileged')).features.allowsPrivileged).toBe(true);
 });

@@ -51,7 +51,7 @@ const identity: readonly OptionRow[] = [
 
 const permission: readonly OptionRow[] = [
   // Upstream's default is false, but every release has allowed them without the flag.
-  { name: 'allow-privileged', type: 'bool', default: 'true', description: 'Allow privileged containers.' },
+  { name: 'allow-privileged', type: 'bool', description: 'Allow privileged containers.' },
   {
     name: 'authorization-config',
     type: 'string',

@@ -43,6 +43,9 @@ export function sharedConfig(options: Options): SharedConfig {
       readsMax: options.int('max-requests-inflight'),
       writesMax: options.int('max-mutating-requests-inflight'),
     },
+    serverCount: options.int('apiserver-count'),
+    writesEndpoints: options.string('endpoint-reconciler-type') !== 'none',
+    ...present({ externalHost: options.optional('external-hostname') }),
     eventTtlSeconds: options.durationMs('event-ttl') / 1000,
     minRequestTimeoutMs: options.int('min-request-timeout') * 1000,
     tolerationSeconds: {

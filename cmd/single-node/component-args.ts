@@ -6,7 +6,7 @@ import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { FirstNodeOptions } from '../../pkg/cluster/quick/node/run-node.ts';
 import type { ComponentArg, ComponentName } from '../../pkg/cluster/config/component-settings.ts';
-import { optionsOfArgs } from '../cli/component-options.ts';
+import { impliedApiserverArgs, optionsOfArgs } from '../cli/component-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';
@@ -101,11 +101,10 @@ export function controlPlaneSettings(
     ...args.filter((arg) => arg.component === component),
     { component, name: 'emulated-version', value: version },
   ];
-  // Without a mode or a file, these flags would allow every request.
-  const modes = of('kube-apiserver').some(({ name }) => /^authorization-(mode|config)$/.test(name))
-    ? []
-    : [{ name: 'authorization-mode', value: 'Node,RBAC' }];
-  const apiserver = sharedConfig(optionsOfArgs(apiserverRows, [...modes, ...of('kube-apiserver')]));
+  const apiserverArgs = of('kube-apiserver');
+  const apiserver = sharedConfig(
+    optionsOfArgs(apiserverRows, [...impliedApiserverArgs(apiserverArgs), ...apiserverArgs]),
+  );
   const manager = optionsOfArgs(managerRows, of('kube-controller-manager'));
   const scheduler = optionsOfArgs(schedulerRows, of('kube-scheduler'));
   const file = scheduler.optional('config');

@@ -59,6 +59,12 @@ export interface ApiServerConfig extends ApiSelection {
   readonly nodePorts: { readonly first: number; readonly last: number };
   readonly limits: { readonly readsMax: number; readonly writesMax: number };
   readonly eventTtlSeconds: number;
+  /** The number of API servers that share the storage. The default is 1. */
+  readonly serverCount?: number;
+  /** Whether to maintain the endpoints of the Service `kubernetes`. The default is true. */
+  readonly writesEndpoints?: boolean;
+  /** Replaces the advertise address in discovery documents. It can include a port. */
+  readonly externalHost?: string;
   readonly minRequestTimeoutMs: number;
   readonly tolerationSeconds: { readonly notReady: number; readonly unreachable: number };
   /** The Kubernetes version and the feature gates. */

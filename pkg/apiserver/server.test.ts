@@ -22,6 +22,15 @@ afterAll(() => server.end());
 
 const maps = '/api/v1/namespaces/facts/configmaps';
 
+test.each([
+  ['api.example.com', /^api\.example\.com:\d+$/],
+  ['api.example.com:443', /^api\.example\.com:443$/],
+])('discovery names the external host %s', async (externalHost, address) => {
+  const named = await new TestServer().start({ externalHost });
+  const { body } = await named.send('GET', '/api').finally(() => named.end());
+  expect(body['serverAddressByClientCIDRs']).toMatchObject([{ serverAddress: expect.stringMatching(address) }]);
+});
+
 test('an object is created, read, updated and deleted', async () => {
   const made = await send('POST', maps, { body: { metadata: { name: 'a' }, data: { k: '1' } } });
   expect(made).toMatchObject({

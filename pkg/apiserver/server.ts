@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { sleep, type Clock } from '../base/clock.ts';
+import { ipFamily } from '../base/ip-address.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
 import type { MemoryPressure } from '../base/memory/memory-pressure.ts';
@@ -178,7 +179,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
         : { signingKeyFile: config.serviceAccount.signingKeyFile }),
       maxExpirationSeconds: config.serviceAccount.maxExpirationSeconds,
       extendExpiration: config.serviceAccount.extendExpiration,
-      keySetUri: config.serviceAccount.keySetUri ?? `https://${config.advertiseAddress}:${config.port}/openid/v1/jwks`,
+      keySetUri: config.serviceAccount.keySetUri ?? `https://${externalAddress(config)}/openid/v1/jwks`,
     },
     { authentication, authorizer: authorization.authorizer },
     parts,
@@ -221,6 +222,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     clock,
     random,
     logger,
+    serverCount: config.serverCount ?? 1,
     serving: {
       features,
       converter: converterOf({ client: webhooks, random }),
@@ -300,7 +302,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     hooks: (group, resource) => hooks[`${group}/${resource}`],
     site: new Routes(
       aggregation.pages([
-        ...discoveryEndpoints(table, `${config.advertiseAddress}:${config.port}`),
+        ...discoveryEndpoints(table, externalAddress(config)),
         ...openApiEndpoints(table),
         versionEndpoint(versionObject(config.build, features.version)),
         ...healthEndpoints(health.checks, logger),
@@ -406,11 +408,18 @@ async function imagePolicyPlugins(
   return [await imagePolicyWebhook(settings, deps)];
 }
 
+function externalAddress({ externalHost, advertiseAddress, port }: ApiServerConfig): string {
+  const host = externalHost || advertiseAddress;
+  if (ipFamily(host) === 'IPv6') return `[${host}]:${port}`;
+  return /:\d+$/.test(host) ? host : `${host}:${port}`;
+}
+
 async function bootstrapConfig(config: ApiServerConfig, { readText }: ApiServerDeps): Promise<BootstrapConfig> {
   const { clientCaFile, requestHeader } = config.authentication;
   return {
     advertiseAddress: config.advertiseAddress,
     port: config.port,
+    writesEndpoints: config.writesEndpoints ?? true,
     serviceRanges: config.serviceRanges,
     hostname: config.hostname,
     enabledVersions: config.enabledVersions,

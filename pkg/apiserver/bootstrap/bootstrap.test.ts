@@ -234,3 +234,11 @@ test('an upgrade removes the APIService of a version that is no longer served', 
   expect(await read(deps, 'APIService', '', 'v1beta1.networking.k8s.io')).toBeUndefined();
   expect(await read(deps, 'APIService', '', 'v1.networking.k8s.io')).toBeDefined();
 });
+
+test('without an endpoint reconciler, the server creates the Service but no endpoints', async () => {
+  const deps = testDeps();
+  await runBootstrap({ ...config, writesEndpoints: false }, deps);
+  const key = { namespace: 'default', name: 'kubernetes' };
+  expect(await deps.storage.get(storedAt('', 'services'), key)).toBeDefined();
+  expect(await deps.storage.get(storedAt('', 'endpoints'), key)).toBeUndefined();
+});

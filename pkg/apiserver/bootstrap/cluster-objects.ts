@@ -6,6 +6,8 @@ export interface ClusterObjectsConfig {
   readonly advertiseAddress: string;
   /** --secure-port */
   readonly port: number;
+  /** False with --endpoint-reconciler-type=none. */
+  readonly writesEndpoints?: boolean;
   /** --service-cluster-ip-range */
   readonly serviceRanges: readonly string[];
   /** PEM of --client-ca-file. */

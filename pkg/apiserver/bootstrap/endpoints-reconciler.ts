@@ -84,6 +84,7 @@ export class EndpointsReconciler implements Runnable {
   }
 
   async #writeAddresses(): Promise<void> {
+    if (this.#config.writesEndpoints === false) return;
     const { items } = await this.#deps.storage.list(masterLeases, { match: 'latest' });
     const addresses = items.map((item) => item.key.name).sort();
     const { port, advertiseAddress } = this.#config;

@@ -1,5 +1,6 @@
 import { formatTime } from '../../api/meta/time.ts';
 import type { Clock } from '../../base/clock.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
@@ -37,6 +38,7 @@ export interface CustomResourcesDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly serving: ServingParts;
+  readonly serverCount: number;
 }
 
 const definitions = storedAt('apiextensions.k8s.io', 'customresourcedefinitions');
@@ -53,6 +55,8 @@ function sameServing(a: Definition, b: Definition): boolean {
   return a.uid === b.uid && sameJson(a.accepted, b.accepted) && sameJson(a.object['spec'], b.object['spec']);
 }
 
+/** The time that other API servers get to serve a new CRD before it is established. */
+const otherServersMs = 5_000;
 /** Interval between checks for custom objects that finalizers still hold. */
 const instancesRecheckMs = 500;
 
@@ -73,6 +77,8 @@ export class CustomResources implements Runnable {
   readonly #names: WorkQueue;
   readonly #cleanups: WorkQueue;
   readonly #apiServices: CustomApiServices;
+  /** By CRD name: when the other API servers have had their time. */
+  readonly #establishAtMs = new Map<string, number>();
   constructor(deps: CustomResourcesDeps) {
     this.#deps = deps;
     this.#names = new WorkQueue({ name: 'custom resource names', clock: deps.clock, logger: deps.logger, workers: 1 });
@@ -124,6 +130,7 @@ export class CustomResources implements Runnable {
   #forget(name: string): void {
     const definition = this.#known.get(name);
     this.#known.delete(name);
+    this.#establishAtMs.delete(name);
     if (definition === undefined || !isServed(definition)) return;
     this.#deps.storage.release(rawResource(definition)).catch((err: unknown) => {
       this.#deps.logger.warn(
@@ -179,7 +186,7 @@ export class CustomResources implements Runnable {
     return resources;
   }
 
-  async #accept(name: string): Promise<void> {
+  async #accept(name: string): Promise<ReconcileResult | void> {
     const definition = this.#known.get(name);
     if (definition === undefined || definition.deleted) return;
     const now = formatTime(this.#deps.clock.nowMs());
@@ -190,8 +197,16 @@ export class CustomResources implements Runnable {
       const approval = approvalCondition(object);
       return approval === undefined ? next : withCondition(next, approval, now);
     });
+    const waitMs = this.#waitForOtherServersMs(definition);
+    if (waitMs > 0) return { requeueAfterMs: waitMs };
     // The resource is now in the table, so the CRD can be established.
     await this.#write(definition, (object) => withEstablished(object, now));
+  }
+
+  #waitForOtherServersMs(definition: Definition): number {
+    if (this.#deps.serverCount === 1 || isTrue(definition, 'Established')) return 0;
+    const nowMs = this.#deps.clock.monotonicMs();
+    return getOrCompute(this.#establishAtMs, definition.name, () => nowMs + otherServersMs) - nowMs;
   }
 
   async #finalize(name: string): Promise<ReconcileResult | void> {

@@ -4,10 +4,11 @@ import { must } from '../../base/assert.ts';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { SystemClock } from '../../base/clock.ts';
+import { type Clock, SystemClock, VirtualClock } from '../../base/clock.ts';
 import { until } from '../../base/testing/until.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { compileRules } from '../../api/structural/rule-set.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
 import { markCrdTerminating } from '../objects/mark-crd-terminating.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
@@ -44,14 +45,20 @@ const busy = (store: Storage, gate: Promise<void>): Storage =>
     },
   });
 
-function start(storage: Storage, signal: AbortSignal): Promise<void> {
+function start(
+  storage: Storage,
+  signal: AbortSignal,
+  serverCount = 1,
+  clock: Clock = new SystemClock(),
+): Promise<void> {
   const unchanged = { convert: async (object: JsonObject) => object, immediate: (object: JsonObject) => object };
   return new CustomResources({
     storage,
     table: new ResourceTable(behaviorOf, defaultFeatures, () => true),
-    clock: new SystemClock(),
+    clock,
     random: new SeededRandom(1),
     logger: silentLogger,
+    serverCount,
     serving: {
       features: defaultFeatures,
       converter: () => unchanged,
@@ -59,6 +66,38 @@ function start(storage: Storage, signal: AbortSignal): Promise<void> {
     },
   } as unknown as ConstructorParameters<typeof CustomResources>[0]).run(signal);
 }
+
+async function define(store: Storage, uid: string): Promise<void> {
+  const names = { plural: 'foos', singular: 'foo', kind: 'Foo', listKind: 'FooList' };
+  const schema = { openAPIV3Schema: { type: 'object' } };
+  await store.create(definitions, key, {
+    kind: 'CustomResourceDefinition',
+    apiVersion: 'apiextensions.k8s.io/v1',
+    metadata: { name: key.name, uid, generation: 1 },
+    spec: {
+      group: 'example.com',
+      scope: 'Namespaced',
+      names,
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+    status: { storedVersions: ['v1'] },
+  });
+}
+
+test('with several API servers, a CRD is established after five seconds', async () => {
+  const store = new MemoryStorage();
+  const clock = new VirtualClock(0);
+  const stop = new AbortController();
+  const running = start(store, stop.signal, 2, clock);
+  const stored = async (): Promise<string> => JSON.stringify(await store.get(definitions, key));
+  await define(store, 'a');
+  await advanceSeconds(clock, 4);
+  expect(await stored()).toContain('"Established","status":"False"');
+  await advanceSeconds(clock, 3);
+  expect(await stored()).toContain('"Established","status":"True"');
+  stop.abort();
+  await running;
+});
 
 test('cleanup of a deleted CRD does not affect a recreated CRD with the same name', async () => {
   const store = new MemoryStorage();
@@ -69,20 +108,7 @@ test('cleanup of a deleted CRD does not affect a recreated CRD with the same nam
   });
   const servers = [start(store, stop.signal), start(busy(store, gate), stop.signal)];
   const create = async (uid: string): Promise<void> => {
-    const names = { plural: 'foos', singular: 'foo', kind: 'Foo', listKind: 'FooList' };
-    const schema = { openAPIV3Schema: { type: 'object' } };
-    await store.create(definitions, key, {
-      kind: 'CustomResourceDefinition',
-      apiVersion: 'apiextensions.k8s.io/v1',
-      metadata: { name: key.name, uid, generation: 1 },
-      spec: {
-        group: 'example.com',
-        scope: 'Namespaced',
-        names,
-        versions: [{ name: 'v1', served: true, storage: true, schema }],
-      },
-      status: { storedVersions: ['v1'] },
-    });
+    await define(store, uid);
     await until(async () =>
       JSON.stringify(await store.get(definitions, key)).includes('"Established","status":"True"'),
     );
