@@ -50,6 +50,16 @@ function raise(most: Sum, amounts: Amounts): void {
   }
 }
 
+/** Returns the part of a sum that these amounts can change. */
+function onlyResourcesOf(amounts: Amounts, sum: Amounts): Amounts {
+  const part: Sum = new Map();
+  for (const name of amounts.keys()) {
+    const amount = sum.get(name);
+    if (amount !== undefined) part.set(name, amount);
+  }
+  return part;
+}
+
 function largest(...lists: readonly (ResourceList | undefined)[]): Amounts {
   const most: Sum = new Map();
   for (const list of lists) raise(most, amountsOf(list));
@@ -86,10 +96,10 @@ function sumContainers(spec: PodSpec, of: ContainerAmounts): Sum {
     if (isSidecar(container)) {
       add(running, amounts);
       add(sidecars, amounts);
-      raise(starting, sidecars);
+      raise(starting, onlyResourcesOf(amounts, sidecars));
     } else {
       const together = new Map(amounts);
-      add(together, sidecars);
+      add(together, onlyResourcesOf(amounts, sidecars));
       raise(starting, together);
     }
   }

@@ -96,7 +96,7 @@ function readQuantity(source: string): ParsedQuantity {
   const digits = `${whole.replace(/^0+/, '') || '0'}${fraction}`;
   // value = digits * 10^(exponent - fraction digits) * 2^bits, here in units of 10^-9.
   const scale = exponent - fraction.length + 9;
-  spend(20 + (digits.length + Math.abs(scale)) / 8);
+  spend(40 + (digits.length + Math.abs(scale)) / 8);
   let nano = BigInt(digits) << bits;
   if (scale >= 0) nano *= 10n ** BigInt(scale);
   else {

@@ -1,7 +1,9 @@
 import { at } from '../../api/behavior.ts';
+import { searched } from '../../api/list-search.ts';
 import { compareQuantities, quantityToNumber } from '../../api/quantity.ts';
 import { podLimits, podRequests, type ResourceList } from '../../api/resources.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { spend, withinWork } from '../../base/work.ts';
 import type { Container, LimitRange, LimitRangeItem } from '../../generated/types/core-v1.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
@@ -9,6 +11,7 @@ import { storedAt } from '../contracts/stored-resources.ts';
 import { aggregateTexts, forResource, objectOf, podOf, forbid, type MutateAttributes } from './plugin.ts';
 
 const annotation = 'kubernetes.io/limit-ranger';
+const stepsPerBound = 10;
 const noResources: ResourceList = {};
 
 /**
@@ -33,9 +36,8 @@ export class LimitRanger implements AdmissionPlugin {
 
   async mutate(attributes: MutateAttributes): Promise<JsonObject> {
     if (attributes.resource !== 'pods' || isBeingDeleted(attributes)) return attributes.object;
-    let object = attributes.object;
-    for (const range of await this.#ranges(attributes.namespace)) object = withDefaults(object, range);
-    return object;
+    const ranges = await this.#ranges(attributes.namespace);
+    return withinWork(() => ranges.reduce(withDefaults, attributes.object));
   }
 
   async validate(attributes: AdmissionAttributes): Promise<void> {
@@ -43,13 +45,14 @@ export class LimitRanger implements AdmissionPlugin {
     const problemsOf = attributes.resource === 'pods' ? podProblems : claimProblems;
     // From 1.38 on, an update is not rejected for a value that it leaves unchanged.
     const old = this.#deps.features.atLeast('1.38') ? attributes.oldObject : undefined;
-    for (const range of await this.#ranges(attributes.namespace)) {
-      const problems = withoutEach(
-        problemsOf(attributes.object, range),
-        old === undefined ? [] : problemsOf(old, range),
-      );
-      if (problems.length > 0) throw forbid(attributes, aggregateTexts(problems));
-    }
+    const { object } = attributes;
+    const ranges = await this.#ranges(attributes.namespace);
+    withinWork(() => {
+      for (const range of ranges) {
+        const problems = withoutEach(problemsOf(object, range), old === undefined ? [] : problemsOf(old, range));
+        if (problems.length > 0) throw forbid(attributes, aggregateTexts(problems));
+      }
+    });
   }
 
   async #ranges(namespace: string): Promise<readonly LimitRange[]> {
@@ -62,7 +65,7 @@ export class LimitRanger implements AdmissionPlugin {
 function withoutEach(problems: readonly string[], old: readonly string[]): readonly string[] {
   const remaining = [...problems];
   for (const problem of old) {
-    const index = remaining.indexOf(problem);
+    const index = searched(remaining).indexOf(problem);
     if (index >= 0) remaining.splice(index, 1);
   }
   return remaining;
@@ -90,9 +93,9 @@ function withDefaults(object: JsonObject, range: LimitRange): JsonObject {
         ['requests', requests, 'request'],
         ['limits', limits, 'limit'],
       ] as const) {
-        const missing = Object.keys(defaults)
-          .filter((name) => quantities(own[part])[name] === undefined)
-          .sort();
+        const names = Object.keys(defaults);
+        spend(stepsPerBound * names.length);
+        const missing = names.filter((name) => quantities(own[part])[name] === undefined).sort();
         if (missing.length === 0) continue;
         filled[part] = { ...Object.fromEntries(missing.map((name) => [name, defaults[name] as string])), ...own[part] };
         notes.push(`${missing.join(', ')} ${word} for ${kind} ${container.name}`);
@@ -146,7 +149,9 @@ function itemProblems(item: LimitRangeItem, requests: ResourceList, limits: Reso
 }
 
 function sorted(list: unknown): readonly (readonly [string, string])[] {
-  return Object.entries(quantities(list)).sort(([a], [b]) => (a < b ? -1 : 1));
+  const bounds = Object.entries(quantities(list));
+  spend(stepsPerBound * bounds.length);
+  return bounds.sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 function below(

@@ -443,6 +443,56 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
         [{ ...role, headers: { 'impersonate-user': 'tenant' } }, 413],
       ];
     },
+    'rejected change of a pod': () => {
+      const withValue = (value: string): JsonObject => pod('fixed', { env: list(12_000, (name) => ({ name, value })) });
+      return [
+        [post(pods, withValue('old')), 201],
+        [patch(`${pods}/fixed`, 'strategic', withValue('new')), 422],
+      ];
+    },
+    'added toleration': () => {
+      const tolerations = list(15_000, (key) => ({ key, operator: 'Exists' }));
+      return [
+        [post(pods, pod('tolerant', {}, { tolerations: [{ operator: 'Exists' }, ...tolerations] })), 201],
+        [
+          patch(`${pods}/tolerant`, 'jsonPatch', [
+            { op: 'add', path: '/spec/tolerations/0', value: { key: 'a', operator: 'Exists' } },
+          ]),
+          200,
+        ],
+      ];
+    },
+    'sidecars with their own resources': () => {
+      const initContainers = list(3000, (name) => ({
+        name,
+        image: 'a',
+        restartPolicy: 'Always',
+        resources: { limits: { [`a.b/${name}`]: '1' } },
+      }));
+      return [
+        [post(`${pods}?dryRun=All`, pod('a', {}, { initContainers, resources: { requests: { cpu: '1' } } })), 201],
+      ];
+    },
+    'table of addresses and ports': () => {
+      const addresses = list(5000, (_, i) => ({ ip: `10.1.${i >> 8}.${i & 255}` }));
+      const ports = list(5000, (name, i) => ({ name, port: i + 1 }));
+      return [
+        [post(core('endpoints'), { metadata: { name: 'a' }, subsets: [{ addresses, ports }] }), 201],
+        [get(core('endpoints'), { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' }), 200],
+      ];
+    },
+    'defaults of a LimitRange': () => {
+      const namespace = '/api/v1/namespaces/kube-public';
+      const max = Object.fromEntries(list(1000, (id) => [`a.b/${id}`, '1']));
+      const containers = list(5000, (name) => ({ name, image: 'a' }));
+      return [
+        [
+          post(`${namespace}/limitranges`, { metadata: { name: 'a' }, spec: { limits: [{ type: 'Container', max }] } }),
+          201,
+        ],
+        [post(`${namespace}/pods`, pod('a', {}, { containers })), 413],
+      ];
+    },
     'invalid labels': () => [[post(maps, { metadata: { name: 'a', labels: map(fields, '!') } }), 422]],
     warnings: () => [
       [post(`${pods}?dryRun=All`, pod('a', { env: list(30_000, (_, i) => ({ name: `k${i >> 1}` })) })), 201],
@@ -606,6 +656,10 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
         422,
       ],
     ],
+    'variables of a policy': () => {
+      const spec = { variables: list(10_000, (name) => ({ name, expression: '1' })) };
+      return [[post(`${admission}/validatingadmissionpolicies`, { metadata: { name: 'variables' }, spec }), 413]];
+    },
     'sets of a policy': () =>
       policy('sets', ['sets.intersects(lists.range(40000), lists.range(40000).map(x, -1 - x))'], {}, 422),
     'comparisons of a policy': () => policy('equal', ['object.data.all(k, [object] == [object])'], map(20_000), 422),

@@ -23,6 +23,7 @@ import {
   timestampType,
   typeName,
   type CelType,
+  type ObjectField,
   type ObjectType,
 } from '../../../cel/types.ts';
 
@@ -193,15 +194,13 @@ export interface CompiledVariables {
  * rest.
  */
 export function compileVariables(variables: readonly NamedExpression[], scope: ExpressionScope): CompiledVariables {
-  const fields: Record<string, CelType> = Object.create(null) as Record<string, CelType>;
+  const fields = new Map<string, ObjectField>();
+  const type = objectType('kubernetes.variables', fields);
+  const environment = expressionEnvironment({ ...scope, variables: type });
   const compiled = variables.map(({ name, expression }) => {
-    const result = compileExpression(expression, expressionEnvironment({ ...scope, variables: variablesOf(fields) }));
-    fields[name] = result.program?.resultType ?? dynType;
+    const result = compileExpression(expression, environment);
+    fields.set(name, { type: result.program?.resultType ?? dynType });
     return { name, expression, result };
   });
-  return { compiled, type: variablesOf(fields) };
-}
-
-function variablesOf(fields: Readonly<Record<string, CelType>>): ObjectType {
-  return objectType('kubernetes.variables', { ...fields });
+  return { compiled, type };
 }

@@ -2,7 +2,7 @@ import type { EndpointAddress, Endpoints, EndpointSubset } from '../../../genera
 import { checkIp, ipWarnings, parseLooseIp, specialIpMessages } from '../../addresses.ts';
 import { behaviorFor, type FieldError, type KindBehavior } from '../../behavior.ts';
 import { invalid, invalidAll, oneOf, required } from '../../field-errors.ts';
-import { listWithMore, tableOf } from '../../columns.ts';
+import { tableOf } from '../../columns.ts';
 import { checkDns1123Label, checkDns1123Subdomain, checkPortNumber, checkQualifiedName } from '../../names.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 
@@ -66,6 +66,16 @@ function addressWarnings({ metadata, subsets = [] }: Endpoints): readonly string
   );
 }
 
+const shownTargetsMax = 3;
+
+function firstTargets({ addresses = [], ports = [] }: EndpointSubset): readonly string[] {
+  const ips = addresses.slice(0, shownTargetsMax).map(({ ip }) => ip);
+  if (ports.length === 0) return ips;
+  return ports
+    .slice(0, shownTargetsMax)
+    .flatMap(({ port }) => ips.map((ip) => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`)));
+}
+
 export const endpoints = behaviorFor<Endpoints>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
@@ -90,16 +100,13 @@ export const endpoints = behaviorFor<Endpoints>({
   ],
   ...tableOf(['Endpoints'], (object) => {
     const subsets = (object as Endpoints).subsets ?? [];
-    const targets = subsets.flatMap((subset) => {
-      const ports = subset.ports ?? [];
-      const addresses = subset.addresses ?? [];
-      if (ports.length === 0) return addresses.map((address) => address.ip);
-      return ports.flatMap((port) =>
-        addresses.map((address) =>
-          address.ip.includes(':') ? `[${address.ip}]:${String(port.port)}` : `${address.ip}:${String(port.port)}`,
-        ),
-      );
-    });
-    return [listWithMore(targets, 3, subsets.length === 0 ? '<none>' : '')];
+    const count = subsets.reduce(
+      (sum, { addresses = [], ports = [] }) => sum + addresses.length * Math.max(ports.length, 1),
+      0,
+    );
+    // Each address has each port, so the whole list can be far larger than the object.
+    const shown = subsets.flatMap(firstTargets).slice(0, shownTargetsMax).join(',');
+    if (count > shownTargetsMax) return [`${shown} + ${count - shownTargetsMax} more...`];
+    return [subsets.length === 0 ? '<none>' : shown];
   }),
 });

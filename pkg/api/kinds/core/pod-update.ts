@@ -1,5 +1,4 @@
 /** Validation of updates of a pod, most of whose fields are immutable. */
-import { merged } from '../../../base/merged.ts';
 import type { Affinity, Container, Pod, PodSpec, Toleration } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { forbidden, invalid, required } from '../../field-errors.ts';
@@ -7,7 +6,6 @@ import { structDiff, structValue } from '../../struct-text.ts';
 import { paddedImageErrors } from './pod-spec-validation.ts';
 import { tolerationErrors } from './scheduling-validation.ts';
 import { sameTyped } from '../../../base/same-json.ts';
-import { searched } from '../../list-search.ts';
 
 const updateMessage =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
@@ -160,10 +158,8 @@ function gateErrors(spec: PodSpec, before: PodSpec): readonly FieldError[] {
 }
 
 function onlyAdds(next: readonly Toleration[] | undefined, old: readonly Toleration[] | undefined): boolean {
-  const bare = (toleration: Toleration): object => merged(toleration, { tolerationSeconds: undefined });
-  return (old ?? []).every((toleration) =>
-    searched(next ?? []).some(
-      (candidate) => sameTyped(candidate, toleration) || sameTyped(bare(candidate), bare(toleration)),
-    ),
-  );
+  const identity = ({ key = '', operator = '', value = '', effect = '' }: Toleration): string =>
+    JSON.stringify([key, operator, value, effect]);
+  const kept = new Set(next?.map(identity));
+  return (old ?? []).every((toleration) => kept.has(identity(toleration)));
 }

@@ -1,6 +1,7 @@
+import { spend } from '../../../base/work.ts';
 import type { Container, PodSpec, ResourceRequirements } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
-import { duplicate, forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
+import { countedError, duplicate, forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { checkDns1123Label } from '../../names.ts';
 import { addQuantities, compareQuantities, isQuantity, maxQuantity, quantityToInteger } from '../../quantity.ts';
 import { sortedKeys } from '../../text.ts';
@@ -74,6 +75,7 @@ function claimErrors(
   claims: ReadonlySet<string>,
 ): readonly FieldError[] {
   const seen = new Set<string>();
+  const requestCounts = new Map<string, number>();
   return (resources.claims ?? []).flatMap(({ name, request = '' }, index): readonly FieldError[] => {
     const path = `${field}.claims[${String(index)}]`;
     if (name === '') return [required(path)];
@@ -83,19 +85,20 @@ function claimErrors(
       const key = request === '' ? name : `${name}/${request}`;
       if (request !== '') errors.push(...invalidAll(`${path}.request`, request, checkDns1123Label(request)));
       if (seen.has(key)) errors.push(duplicate(path, key));
-      else if (request === '')
-        errors.push(...[...seen].filter((other) => other.startsWith(`${name}/`)).map(() => duplicate(path, name)));
+      else if (request !== '') requestCounts.set(name, (requestCounts.get(name) ?? 0) + 1);
+      else for (let count = requestCounts.get(name) ?? 0; count > 0; count--) errors.push(duplicate(path, name));
       seen.add(key);
     }
     if (claims.has(name)) return errors;
+    spend(claims.size);
     const known = claims.size === 0 ? ' which is empty' : `: ${[...claims].sort().join(', ')}`;
     return [
       ...errors,
-      {
+      countedError({
         reason: 'FieldValueNotFound',
         field: path,
         message: `Not found: ${JSON.stringify(name)}: must be one of the names in pod.spec.resourceClaims${known}`,
-      },
+      }),
     ];
   });
 }
