@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Cancellation } from '../../base/signals.ts';
-import { must } from '../../base/assert.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { DemandIntegrator } from './demand.ts';
 
 /** The reason why a request was rejected. */
@@ -43,6 +43,7 @@ export interface QueueSetOptions {
 
 /** The assumed duration of a request until it has finished. */
 const assumedMs = 3;
+const listedQueuesMax = 1024;
 
 /**
  * The requests of one priority level. As many run as there are seats; the others wait in queues with fair queuing by
@@ -56,7 +57,8 @@ const assumedMs = 3;
 export class QueueSet {
   readonly options: QueueSetOptions;
   readonly #clock: Clock;
-  readonly queues: readonly Queue[];
+  /** A queue is created at its first use, because a level can have ten million. */
+  readonly #queues = new Map<number, Queue>();
   /** The queues with requests that wait or run. */
   readonly #busy = new Set<Queue>();
   readonly demand: DemandIntegrator;
@@ -75,13 +77,16 @@ export class QueueSet {
     this.#limit = limit;
     this.#syncedMs = clock.monotonicMs();
     this.demand = new DemandIntegrator(this.#syncedMs);
-    this.queues = Array.from({ length: options.queues }, (_, index) => ({
-      index,
-      waiting: [],
-      executing: 0,
-      seatsInUse: 0,
-      nextR: 0,
-    }));
+  }
+
+  /** The first queues, and all others that have been used. */
+  get queues(): readonly Queue[] {
+    for (let index = 0; index < Math.min(this.options.queues, listedQueuesMax); index++) this.#queue(index);
+    return [...this.#queues.values()].sort((a, b) => a.index - b.index);
+  }
+
+  #queue(index: number): Queue {
+    return getOrCompute(this.#queues, index, () => ({ index, waiting: [], executing: 0, seatsInUse: 0, nextR: 0 }));
   }
 
   get executing(): number {
@@ -115,7 +120,7 @@ export class QueueSet {
   /** Resolves to the function that releases the seats, or to the reason for a rejection. */
   enter(work: SeatRequest, cancellation: Pick<Cancellation, 'signal'>): Promise<(() => void) | RejectionReason> {
     this.#sync();
-    if (this.queues.length === 0) {
+    if (this.options.queues === 0) {
       return Promise.resolve(this.#fits(work.seats) ? this.#begin(work.seats, undefined) : 'concurrency-limit');
     }
     const queue = this.#pick(work.shard);
@@ -159,10 +164,7 @@ export class QueueSet {
     let best: Queue | undefined;
     let least = Infinity;
     for (let i = 0; i < shard.length; i++) {
-      const queue = must(
-        this.queues[shard[(offset + i) % shard.length] as number],
-        'the shard contains queues of this set',
-      );
+      const queue = this.#queue(shard[(offset + i) % shard.length] as number);
       const work = queue.waiting.reduce((sum, { seats }) => sum + seats, 0);
       if (work === 0) return queue;
       if (work < least) [best, least] = [queue, work];
@@ -215,12 +217,15 @@ export class QueueSet {
   #next(): Queue | undefined {
     let best: Queue | undefined;
     let earliest = Infinity;
-    for (let i = 1; i <= this.queues.length; i++) {
-      const queue = this.queues[(this.#lastServed + i) % this.queues.length] as Queue;
+    const { queues } = this.options;
+    // Ties are broken round-robin.
+    const turn = ({ index }: Queue): number => (index - this.#lastServed - 1 + queues) % queues;
+    for (const queue of this.#busy) {
       const first = queue.waiting[0];
       if (first === undefined) continue;
       const end = queue.nextR + first.seats * assumedMs;
-      if (end < earliest) [best, earliest] = [queue, end];
+      if (best === undefined || end < earliest || (end === earliest && turn(queue) < turn(best)))
+        [best, earliest] = [queue, end];
     }
     return best;
   }

@@ -493,6 +493,17 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
         [post(`${namespace}/pods`, pod('a', {}, { containers })), 413],
       ];
     },
+    'queues of a priority level': () => {
+      const queuing = { queues: 10_000_000, handSize: 1, queueLengthLimit: 1 };
+      const spec = { type: 'Limited', limited: { limitResponse: { type: 'Queue', queuing } } };
+      return [
+        [
+          post('/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations', { metadata: { name: 'a' }, spec }),
+          201,
+        ],
+        [get('/debug/api_priority_and_fairness/dump_queues'), 200],
+      ];
+    },
     'invalid labels': () => [[post(maps, { metadata: { name: 'a', labels: map(fields, '!') } }), 422]],
     warnings: () => [
       [post(`${pods}?dryRun=All`, pod('a', { env: list(30_000, (_, i) => ({ name: `k${i >> 1}` })) })), 201],

@@ -158,8 +158,8 @@ function gateErrors(spec: PodSpec, before: PodSpec): readonly FieldError[] {
 }
 
 function onlyAdds(next: readonly Toleration[] | undefined, old: readonly Toleration[] | undefined): boolean {
-  const identity = ({ key = '', operator = '', value = '', effect = '' }: Toleration): string =>
-    JSON.stringify([key, operator, value, effect]);
+  const identity = ({ key, operator, value, effect }: Toleration): string =>
+    JSON.stringify([key, operator, value, effect].map((text) => text ?? ''));
   const kept = new Set(next?.map(identity));
   return (old ?? []).every((toleration) => kept.has(identity(toleration)));
 }

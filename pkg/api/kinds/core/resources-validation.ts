@@ -1,9 +1,10 @@
 import { spend } from '../../../base/work.ts';
-import type { Container, PodSpec, ResourceRequirements } from '../../../generated/types/core-v1.ts';
+import type { PodSpec, ResourceRequirements } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { countedError, duplicate, forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { checkDns1123Label } from '../../names.ts';
-import { addQuantities, compareQuantities, isQuantity, maxQuantity, quantityToInteger } from '../../quantity.ts';
+import { compareQuantities, isQuantity, quantityToInteger } from '../../quantity.ts';
+import { podLimits, podRequests } from '../../resources.ts';
 import { sortedKeys } from '../../text.ts';
 import {
   containerResourceNameErrors,
@@ -150,10 +151,11 @@ function consistencyErrors(spec: PodSpec, resources: ResourceRequirements, path:
     }
   };
   const limits = (resources.limits ?? {}) as Quantities;
-  below((resources.requests ?? {}) as Quantities, aggregate(spec, 'requests'), 'requests');
+  const containersOnly = { spec: { containers: spec.containers, initContainers: spec.initContainers } };
+  below((resources.requests ?? {}) as Quantities, podRequests(containersOnly), 'requests');
   below(
     Object.fromEntries(Object.entries(limits).filter(([name]) => isHugePages(name))),
-    aggregate(spec, 'limits'),
+    podLimits(containersOnly),
     'limits',
   );
   (spec.containers ?? []).forEach((container, index) => {
@@ -171,32 +173,4 @@ function consistencyErrors(spec: PodSpec, resources: ResourceRequirements, path:
     }
   });
   return errors;
-}
-
-/**
- * Returns the highest sum of the containers' resources. Main containers run together with all sidecars, each init
- * container with the sidecars started before it.
- */
-function aggregate(spec: PodSpec, list: 'requests' | 'limits'): Quantities {
-  const of = (container: Container): Quantities => (container.resources?.[list] ?? {}) as Quantities;
-  let sidecars: Quantities = {};
-  let starting: Quantities = {};
-  for (const container of spec.initContainers ?? []) {
-    const sidecar = container.restartPolicy === 'Always';
-    const together = merge(sidecars, of(container), addQuantities);
-    if (sidecar) sidecars = together;
-    starting = merge(starting, together, maxQuantity);
-  }
-  return merge(
-    (spec.containers ?? []).map(of).reduce((sum, one) => merge(sum, one, addQuantities), sidecars),
-    starting,
-    maxQuantity,
-  );
-}
-
-function merge(left: Quantities, right: Quantities, join: (left: string, right: string) => string): Quantities {
-  const merged: Record<string, string> = { ...left };
-  for (const [name, value] of Object.entries(right))
-    merged[name] = left[name] === undefined ? value : join(left[name], value);
-  return merged;
 }
