@@ -37,14 +37,14 @@ async function doctor(traits: string): Promise<readonly HostCheck[]> {
 }
 
 testAsRoot.each([
-  ['root without ip_tables', 'no-ip-tables', 'ok'],
-  ['a user with the mount flags of WSL 2', 'user noatime', 'ok'],
-  ['a user with subordinate IDs', 'user subordinate-ids', 'ok'],
-  ['a user without nftables', 'user no-nftables', 'warning'],
-])('the probe passes for %s', async (_, traits, status) => {
+  ['root without ip_tables', 'no-ip-tables'],
+  ['a user with the mount flags of WSL 2', 'user noatime'],
+  ['a user with subordinate IDs', 'user subordinate-ids'],
+  ['a user without nftables', 'user no-nftables'],
+])('the probe passes for %s', async (_, traits) => {
   const checks = await doctor(traits);
   expect(checks.filter((check) => check.status === 'failed')).toEqual([]);
-  expect(checks).toContainEqual(expect.objectContaining({ name: 'packet rules', status }));
+  expect(checks).toContainEqual(expect.objectContaining({ name: 'packet rules', status: 'ok' }));
 });
 
 testAsRoot.each([

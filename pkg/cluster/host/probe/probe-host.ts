@@ -25,7 +25,7 @@ export const probeResults = {
   overlay: 'the state directory can hold the disks of nodes',
   '/proc and /sys': 'nodes can mount their own, and set sysctls',
   'network devices': 'bridges and veth pairs work',
-  'packet rules': 'nftables and the iptables extensions work',
+  'packet rules': 'iptables and its extensions work',
 };
 export type ProbeStep = keyof typeof probeResults;
 export const probeSteps = Object.keys(probeResults) as readonly ProbeStep[];
