@@ -15,12 +15,17 @@ import { extraArgsOf, rangesOfOptions, singleNodeOptions } from './options.ts';
 
 const mains = { kubelet, proxy, network, dns, cloud };
 
+/** The Testcontainers module passes these lines on. */
+function warn(text: string): void {
+  process.stderr.write(`warning: ${text}\n`);
+}
+
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(singleNodeOptions, argv);
   const logger = createLogger('single-node', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
     const extraArgs = extraArgsOf(options);
-    const kubernetesVersion = await nodeVersion(options, (text) => process.stderr.write(`warning: ${text}\n`));
+    const kubernetesVersion = await nodeVersion(options, warn);
     const node = {
       kubernetesVersion,
       nodeName: options.string('node-name'),
@@ -28,6 +33,10 @@ export async function main(argv: readonly string[]): Promise<void> {
       extraArgs,
     };
     const isContainer = options.bool('in-container');
+    if (isContainer && extraArgs.length > 0) {
+      const { ignoredArgs } = await import('./ignored-args.ts');
+      for (const warning of ignoredArgs(extraArgs, kubernetesVersion)) warn(warning);
+    }
     if (isContainer) await prepareContainer(nodeAddress(), node.ranges);
     await recordNodeVersion(kubernetesVersion);
     const kubeconfig = options.optional('join');

@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { newestKubernetesVersion, gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { requireKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 
@@ -24,7 +24,7 @@ function imageMinorVersion(image: string): string | undefined {
 export function versionOfImage(image: string): KubernetesVersion {
   const minor = imageMinorVersion(image);
   const version = minor === undefined ? undefined : requireKubernetesVersion(`1.${minor}`);
-  const example = `kindest/node:${gitVersionOf(version ?? defaultKubernetesVersion)}`;
+  const example = `kindest/node:${gitVersionOf(version ?? newestKubernetesVersion)}`;
   if (!/(^|\/)kindest\/node([:@]|$)/.test(image)) {
     throw new OptionError(`nodes cannot run the custom image ${image}; to select a version, use ${example}`);
   }

@@ -1,0 +1,33 @@
+import { readFeatures } from '../../pkg/api/features/read-features.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
+import type { OptionRow } from '../../pkg/base/options.ts';
+import { componentNames, type ComponentArg, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
+import { optionsOfArgs } from '../cli/component-options.ts';
+import { etcdOptions } from '../etcd/options.ts';
+import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';
+import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
+import { optionRows as proxyRows } from '../kube-proxy/options.ts';
+import { optionRows as schedulerRows } from '../kube-scheduler/options.ts';
+import { kubeletOptions } from '../kubelet/options.ts';
+
+const rowsByComponent: Readonly<Record<ComponentName, readonly OptionRow[]>> = {
+  etcd: etcdOptions,
+  'kube-apiserver': apiserverRows,
+  'kube-controller-manager': managerRows,
+  'kube-scheduler': schedulerRows,
+  kubelet: kubeletOptions.rows,
+  'kube-proxy': proxyRows,
+};
+
+/** Returns a warning for each flag or gate without an effect. No command has checked those of a container. */
+export function ignoredArgs(args: readonly ComponentArg[], version: KubernetesVersion): readonly string[] {
+  return componentNames.flatMap((component) => {
+    const options = optionsOfArgs(
+      rowsByComponent[component],
+      args.filter((arg) => arg.component === component),
+    );
+    const ofGates = component === 'etcd' ? [] : readFeatures(options.map('feature-gates'), version).warnings;
+    return [...checkFlags(options), ...ofGates].map((warning) => `${component}: ${warning}`);
+  });
+}
