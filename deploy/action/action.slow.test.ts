@@ -41,7 +41,7 @@ const scripts = {
     else if (command === 'version') console.log('{"kubernetes": "v1.38.0"}');
     else if (command === 'kubectl') console.log('{"serverVersion": {"gitVersion": "v1.34.3"}}');
     else fs.copyFileSync('kind', file + '/kind');`,
-  kind: '#!/bin/sh\necho "kind $*"; mkdir -p cache/coxswain/images; [ "$1" != "$FAILING" ]',
+  kind: '#!/bin/sh\n[ "$1" != get ] || exec echo "$EXISTING"; echo "kind $*"; mkdir -p cache/coxswain/images; [ "$1" != "$FAILING" ]',
   'bin/sudo': '#!/bin/sh',
   [`tools/kubectl/v1.34.3/${process.arch}/kubectl`]: '',
   [`tools/kubectl/v1.35.0/${process.arch}/kubectl`]: '',
@@ -110,6 +110,12 @@ test('a failed creation is cleaned up, and a failed cleanup can be ignored', asy
   expect(await job({ FAILING: 'create' })).toMatch(/::error::.*\nmain: 1\nkind delete cluster --name=chart-testing/);
   expect(await job({ FAILING: 'delete' })).toContain('post: 1');
   expect(await job({ FAILING: 'delete', INPUT_IGNORE_FAILED_CLEAN: 'true' })).toContain('post: 0');
+});
+
+test('a cluster that the runner already has is not deleted', async () => {
+  const log = await job({ EXISTING: 'chart-testing', FAILING: 'create' });
+  expect(log).toContain('main: 1');
+  expect(log).not.toContain('kind delete');
 });
 
 test('a bad input is rejected before anything changes', async () => {

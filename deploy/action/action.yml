@@ -11,7 +11,7 @@ inputs:
   kubeconfig:
     description: The kubeconfig file to write, instead of $KUBECONFIG or ~/.kube/config.
   node_image:
-    description: A node image of kind. Its tag selects the closest Kubernetes version that Coxswain supports.
+    description: A node image of kind. Its tag selects the Kubernetes version, which Coxswain must support.
   cluster_name:
     description: The name of the cluster.
     default: chart-testing

@@ -35,6 +35,11 @@ async function restoreNodes(key) {
   saveState('nodesDirectory', directory);
 }
 
+function hasCluster() {
+  const names = run(['kind', 'get', 'clusters', '--quiet'], { stdio: ['ignore', 'pipe', 'inherit'] });
+  return names.split('\n').includes(name);
+}
+
 /** @type {(flags?: readonly string[]) => true} */
 function createCluster(flags = []) {
   const given = { config: input('config'), image: input('node_image'), kubeconfig: input('kubeconfig') };
@@ -84,7 +89,8 @@ await runStep(async () => {
   const bin = await installCommands(root, { buildKey: `coxswain-build-${source}`, withDocker });
   saveState('bin', bin);
   await restoreNodes(`coxswain-nodes-${source}`);
-  saveState('cluster', name);
+  // The post step must not delete a cluster that a self-hosted runner already has.
+  if (!hasCluster()) saveState('cluster', name);
   if (installsOnly) return installKubectl(bin, kubectlVersion || askCoxswain(['version']).kubernetes);
 
   const key = input('cache_key') && clusterKey(source);
