@@ -80,6 +80,7 @@ export interface AgentMethods {
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
+  /** The same. `save` of release 2.5.0 and older leaves out the volumes that are in a mount. */
   saveForFork(params: { readonly file: string }): Promise<SaveResult>;
   checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   /** It has its own name, because `checkpoint` of release 2.4.0 ignores an action that it does not know. */
@@ -174,7 +175,7 @@ export class DockerBackend implements ClusterBackend {
     const { transferFile } = container;
     if (from !== undefined)
       await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
-    if (source instanceof DockerBackend) await source.#saveForFork(transferFile);
+    if (source instanceof DockerBackend) await source.#saveInContainer(transferFile);
     const { reachesHostLoopback } = await this.#objects.facts();
     const params = {
       ...specsInContainer(spec, request),
@@ -199,12 +200,12 @@ export class DockerBackend implements ClusterBackend {
     return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };
   }
 
-  async #saveForFork(file: string): Promise<void> {
+  async #saveInContainer(file: string): Promise<SaveResult> {
     const method = this.#context.spec.mounts.some(holdsVolumes) ? 'saveForFork' : 'save';
-    await this.#call(await this.#running(), method, { file }).catch((err: unknown) => {
+    return this.#call(await this.#running(), method, { file }).catch((err: unknown) => {
       if (!isOlderAgent(err)) throw err;
-      const problem = 'the source runs a release that cannot copy the volumes in a mount';
-      throw new ClusterError('not-up', problem, 'start or upgrade the source with this release first');
+      const problem = 'the cluster runs a release that cannot copy the volumes in a mount';
+      throw new ClusterError('not-up', problem, 'start or upgrade it with this release first');
     });
   }
 
@@ -243,7 +244,7 @@ export class DockerBackend implements ClusterBackend {
   async save(file: string): Promise<SaveResult> {
     const container = await this.#running();
     const partial = partialName(file);
-    const result = await this.#call(container, 'save', { file: container.transferFile });
+    const result = await this.#saveInContainer(container.transferFile);
     try {
       await rm(partial, { force: true });
       await this.#context.host.progress.phase('file copied to the host', async () => {

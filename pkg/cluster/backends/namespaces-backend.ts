@@ -46,7 +46,7 @@ import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
 import { quickMode } from './quick-mode.ts';
 import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
-import { saveCluster, type CopyPurpose } from './snapshots.ts';
+import { saveCluster } from './snapshots.ts';
 import {
   bringUpOptions,
   finishInterruptedShutdown,
@@ -180,10 +180,10 @@ export class NamespacesBackend implements ClusterBackend {
     await this.driver.down(options);
   }
 
-  async save(file: string, purpose: CopyPurpose = 'save'): Promise<SaveResult> {
+  async save(file: string): Promise<SaveResult> {
     await this.#requireRootfs();
     await this.images.settle();
-    return saveCluster(this.#options, file, purpose);
+    return saveCluster(this.#options, file);
   }
 
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {

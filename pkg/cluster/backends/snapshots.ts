@@ -18,15 +18,8 @@ import { listClusterImageUsers } from './namespaces-images.ts';
 import type { SaveResult } from './backend.ts';
 import { removePath, removePathSync } from '../host/removal.ts';
 
-/** Only the copy for a fork has the volumes that are in a directory of the host. */
-export type CopyPurpose = 'save' | 'fork';
-
 /** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
-async function withCopy<T>(
-  cluster: NamespacesOptions,
-  purpose: CopyPurpose,
-  use: (copy: ClusterCopy) => Promise<T>,
-): Promise<T> {
+async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) => Promise<T>): Promise<T> {
   const { stateDirectory, driver, progress } = cluster;
   const nodes = driver.nodes();
   await cluster.mode.objectsInMemory?.flush();
@@ -40,7 +33,7 @@ async function withCopy<T>(
       ranges: driver.ranges,
       quick: driver.quick,
       fastTimers: cluster.spec.fastTimers,
-      mounts: purpose === 'fork' ? savedMounts(sandboxOf(stateDirectory)) : [],
+      mounts: savedMounts(sandboxOf(stateDirectory)),
     };
     const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
     const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
@@ -50,8 +43,8 @@ async function withCopy<T>(
   }
 }
 
-export function saveCluster(cluster: NamespacesOptions, file: string, purpose: CopyPurpose): Promise<SaveResult> {
-  return withCopy(cluster, purpose, async (copy) => ({
+export function saveCluster(cluster: NamespacesOptions, file: string): Promise<SaveResult> {
+  return withCopy(cluster, async (copy) => ({
     bytes: await packCopy(copy, file, cluster.progress),
     pausedMs: copy.pausedMs,
   }));
@@ -65,7 +58,7 @@ export function discardSave(stateDirectory: string, file: string): void {
 
 /** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */
 export function forkCluster(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
-  return withCopy(source, 'fork', async (copy) => {
+  return withCopy(source, async (copy) => {
     const file = path.join(copy.folder, 'fork.tar');
     const cache = cacheOf(target.stateDirectory);
     await packCopy(copy, file, source.progress);

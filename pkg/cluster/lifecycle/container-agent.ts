@@ -123,7 +123,7 @@ function methodsOf(
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
-    saveForFork: ({ file }) => cluster.locked(async () => (await openNamespaces(cluster)).save(file, 'fork')),
+    saveForFork: ({ file }) => cluster.save(file),
     checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     checkpointAndRestartPods: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),
