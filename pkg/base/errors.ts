@@ -1,8 +1,9 @@
 /** Returns the message of any thrown value with those of its causes, for logs and Status messages. */
 export function errorMessage(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
-  const cause = thrown.cause === undefined ? '' : `: ${errorMessage(thrown.cause)}`;
-  return `${thrown.message}${cause}`;
+  const cause = thrown.cause === undefined ? '' : errorMessage(thrown.cause);
+  // Many messages quote their cause, because only the message reaches the user.
+  return thrown.message.includes(cause) ? thrown.message : `${thrown.message}: ${cause}`;
 }
 
 /** Strips the source excerpt from a YAML parser error, so that credentials and keys do not end up in logs. */
