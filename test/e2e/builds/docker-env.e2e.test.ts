@@ -131,6 +131,24 @@ RUN awk '/gateway|host.docker.internal/ { print $1 }' /etc/hosts | uniq -c | gre
     expect((await developer.run(['node', '-e', request])).stdout).toBe('200\n');
   });
 
+  // The engine does not pull a layer that it has unpacked from an archive.
+  test.each([
+    ['tagged', 'curl_build t=tagged'],
+    ['quiet', `docker tag "$(curl_build q=1 | grep -o 'sha256:[0-9a-f]*')" quiet`],
+    ['buildkit', 'curl_build t=other; docker build --no-cache -t buildkit .'],
+  ])('a %s build works on a base image whose layer came with another compression', async (name, command) => {
+    const base = `localhost:5001/${name}-base:1`;
+    const baseContext = developer.project({ Dockerfile: 'FROM busybox\nCOPY base /', base: name });
+    const context = developer.project({ Dockerfile: `FROM ${base}\nCOPY version /`, version: ' build' });
+    await shell(`cd ${baseContext}
+      docker build --provenance=false -t ${base} -o type=image,push=true,store=false .
+      docker build -t archived -o type=docker,compression=uncompressed,force-compression=true,dest=../base.tar .
+      coxswain prune; docker load -i ../base.tar
+      curl_build() { tar -c . | curl -f --unix-socket "\${DOCKER_HOST#unix://}" -X POST -T - "docker/build?$1"; }
+      cd ${context}; ${command}`);
+    expect(await developer.podOutput(name, 'cat /base /version')).toBe(`${name} build`);
+  });
+
   test("a login reaches a registry on the host, and goes into the user's own configuration", async () => {
     await developer.startRegistry(5002);
     await shell('coxswain stop --force; coxswain start --offline=false; docker login -u user -p secret localhost:5002');

@@ -61,6 +61,7 @@ export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice
   readonly untagged: UntaggedResults;
   readonly names: EngineNames;
   readonly gateway: Pick<RegistryGateway, 'admitRegistry' | 'admitRegistriesOf' | 'preferRegistry'>;
+  readonly completeImage: ContainerdImageTransfer['completeImage'];
 }
 
 export interface EngineEvents {
@@ -107,7 +108,10 @@ function createFrontend(
   });
 }
 
-type ConnectedDaemons = Pick<BuildEngine, 'socket' | 'containerdSocket' | 'names' | 'gateway' | keyof Stoppable>;
+type ConnectedDaemons = Pick<
+  BuildEngine,
+  'socket' | 'containerdSocket' | 'names' | 'gateway' | 'completeImage' | keyof Stoppable
+>;
 
 /** Starts the daemons, and connects them to the cluster's images and network. */
 async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<ConnectedDaemons> {
@@ -147,6 +151,7 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
     containerdSocket: socket,
     names,
     gateway,
+    completeImage: (digest, logins) => transfer.completeImage(digest, logins),
     isUsable,
     stop,
   };

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { ContainerdClient } from '../../images/containerd/client.ts';
+import { withoutTag } from '../../../cri/client/image-name.ts';
+import { ContainerdClient, type Labels } from '../../images/containerd/client.ts';
 import { linkBlobs } from '../../images/containerd/link-blobs.ts';
 import { targetOfImage, type BlobStores, type StoredImage } from '../../images/oci/blob-stores.ts';
 import { namedRow } from '../../images/oci/image-archives.ts';
@@ -12,6 +13,7 @@ import type { LoadLayout } from '../build-request.ts';
 import type { EngineStore } from '../store/engine-store.ts';
 import { engineBlobs, loadEngineImages, type ImageForEngine } from './engine-blobs.ts';
 import type { ImageTransfer, ResolvedImage } from './engine-names.ts';
+import type { ClientLogins } from './produced-images.ts';
 
 export interface TransferSetup {
   readonly stateDirectory: string;
@@ -26,6 +28,12 @@ const leaseMs = 6 * 3_600_000;
 
 /** Docker keeps an image that has no tag under this name. */
 export const danglingName = (digest: string): string => `moby-dangling@${digest}`;
+
+/** containerd labels what it pulls with the registry's host, without a port, and with a list of repositories. */
+function isPulledAs(name: string, labels: Labels): boolean {
+  const [, host, repository = ''] = /^([^/]+?)(?::\d+)?\/(.+)$/.exec(withoutTag(name)) ?? [];
+  return labels[`containerd.io/distribution.source.${host}`]?.split(',').includes(repository) === true;
+}
 
 /** Moves images between the engine's containerd and the cluster's files. Blobs go to the engine as hard links. */
 export class ContainerdImageTransfer implements ImageTransfer {
@@ -81,24 +89,70 @@ export class ContainerdImageTransfer implements ImageTransfer {
     });
   }
 
-  /** containerd does not pull a layer that it has unpacked already, even if that came with another compression. */
-  #addMissingLayers(client: ContainerdClient, { name, digest, origin, login }: ResolvedImage): Promise<StoredImage> {
-    const { stateDirectory, store, registries } = this.#setup;
-    return new BuildCache(stateDirectory).withDirectory(async (downloads) => {
-      const stores = clusterBlobStores(imagePlaces(stateDirectory), store.blobs, downloads);
-      const storedImage = (): StoredImage | undefined => stores.image(namedRow(name, { digest }));
-      for (const blob of origin === 'pulled' ? stores.blobsBelow({ digest }) : []) {
-        if (stores.find(blob) === undefined && storedImage() === undefined) {
-          await downloadBlob(name, blob.digest, downloads, { ...registries, login });
+  /** Returns the names under which the engine has pulled images with this blob. */
+  async #pulledNamesWith(blobDigest: string): Promise<readonly string[]> {
+    const stores = engineBlobs(this.#setup.store);
+    const names: string[] = [];
+    for (const { name, target } of await this.#client.images()) {
+      const hasBlob = stores.blobsBelow(target).some(({ digest }) => digest === blobDigest);
+      if (hasBlob && isPulledAs(name, (await this.#client.blobLabels(target.digest)) ?? {})) {
+        names.push(name);
+      }
+    }
+    return names;
+  }
+
+  /** Downloads a blob from the image's own registry if it was pulled, and otherwise from that of its base image. */
+  async #download(blobDigest: string, { name, origin, logins }: ResolvedImage, directory: string): Promise<void> {
+    const sources = origin === 'pulled' ? [name] : await this.#pulledNamesWith(blobDigest);
+    for (const source of sources) {
+      try {
+        return await downloadBlob(source, blobDigest, directory, {
+          ...this.#setup.registries,
+          login: logins?.(source),
+        });
+      } catch (err) {
+        if (source === sources.at(-1)) {
+          throw err;
         }
       }
-      const image = storedImage();
-      if (image === undefined) {
-        throw new Error(`${name} is not a complete image for Linux; pull, load or build it again`);
+    }
+  }
+
+  /**
+   * Returns an image after adding the layers that the engine lacks, or undefined if it stays incomplete. containerd
+   * does not pull a layer that it has unpacked already, even if that came with another compression. The layer is then
+   * also missing from every image that is built on the pulled one.
+   */
+  async #completedImage(client: ContainerdClient, resolved: ResolvedImage): Promise<StoredImage | undefined> {
+    const { stateDirectory, store } = this.#setup;
+    const { name, digest } = resolved;
+    const row = namedRow(name, { digest });
+    // A concurrent request may move the name.
+    await client.keep('content', digest);
+    const inEngine = engineBlobs(store).image(row);
+    if (inEngine !== undefined) {
+      return inEngine;
+    }
+    return new BuildCache(stateDirectory).withDirectory(async (downloads) => {
+      const stores = clusterBlobStores(imagePlaces(stateDirectory), store.blobs, downloads);
+      for (const blob of stores.blobsBelow({ digest })) {
+        if (stores.find(blob) === undefined && stores.image(row) === undefined) {
+          await this.#download(blob.digest, resolved, downloads);
+        }
       }
-      await this.#linkBlobs(client, image, stores);
+      const image = stores.image(row);
+      if (image !== undefined) {
+        await this.#linkBlobs(client, image, stores);
+      }
       return image;
     });
+  }
+
+  /** Adds the layers that the engine lacks to an image that has no name. */
+  async completeImage(digest: string, logins: ClientLogins): Promise<void> {
+    const image = { name: danglingName(digest), digest, origin: 'local', logins } as const;
+    await this.#withLease((client) => this.#completedImage(client, image));
   }
 
   /** An image keeps its origin while its name does not move, unless the registry turns out to have it too. */
@@ -113,14 +167,11 @@ export class ContainerdImageTransfer implements ImageTransfer {
     return this.#withLease(async (client) => {
       const complete: ImageForEngine[] = [];
       for (const image of images) {
-        const { name, digest } = image;
-        // A concurrent request may move the name.
-        await client.keep('content', digest);
-        const stored = engineBlobs(store).image(namedRow(name, { digest }));
-        complete.push({
-          ...(stored ?? (await this.#addMissingLayers(client, image))),
-          isPulled: this.#isPulled(image),
-        });
+        const stored = await this.#completedImage(client, image);
+        if (stored === undefined) {
+          throw new Error(`${image.name} is not a complete image for Linux; pull, load or build it again`);
+        }
+        complete.push({ ...stored, isPulled: this.#isPulled(image) });
       }
       const loaded = await loadEngineImages(stateDirectory, store, complete, load);
       return Object.fromEntries(loaded.map(({ name, digest }) => [name, digest]));

@@ -2,9 +2,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../base/errors.ts';
-import { parseJsonObject } from '../../../base/json.ts';
+import { parseJsonObject, type JsonObject } from '../../../base/json.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import type { RegistryLogin } from '../../images/outbound/host-credentials.ts';
+import { loginInTable } from '../../images/outbound/host-credentials.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { forwardToDockerd, requestUrl, routeName } from './dockerd-requests.ts';
 import {
@@ -12,6 +12,7 @@ import {
   pushedNames,
   requestedExporter,
   requestedName,
+  type ClientLogins,
   type NamingAction,
   type ProducedImage,
 } from './produced-images.ts';
@@ -38,10 +39,17 @@ export function deliverImages(engine: BuildEngine, images: readonly ProducedImag
   });
 }
 
-function clientLogin({ headers }: IncomingMessage): RegistryLogin | undefined {
-  const text = Buffer.from(String(headers['x-registry-auth'] ?? ''), 'base64').toString();
-  const { username, password } = parseJsonObject(text) ?? {};
-  return typeof username === 'string' && typeof password === 'string' ? { username, password } : undefined;
+/** A pull has one login, and a build has a table of them. */
+function clientLogins({ headers }: IncomingMessage): ClientLogins {
+  const decoded = (header: string): JsonObject =>
+    parseJsonObject(Buffer.from(String(headers[header] ?? ''), 'base64').toString()) ?? {};
+  return (name) => {
+    const [registry = ''] = name.split('/');
+    return (
+      loginInTable({ [registry]: decoded('x-registry-auth') }, registry) ??
+      loginInTable(decoded('x-registry-config'), registry)
+    );
+  };
 }
 
 /** Passes on the response except for its end, and returns the images that it reports. */
@@ -71,10 +79,11 @@ export async function serveNamingRequest(
   const query = requestUrl(request).searchParams;
   const produced = new ProducedImages(action, query);
   const advice = produced.hasStepOutput ? engine.pruneAdvice() : undefined;
-  const login = clientLogin(request);
+  const logins = clientLogins(request);
   await engine.gateway.admitRegistriesOf(pushedNames(requestedExporter(query)));
   const pulledName = action === 'pull' ? requestedName(query, 'fromImage') : undefined;
-  const endPull = pulledName === undefined ? undefined : await engine.gateway.preferRegistry(pulledName, login);
+  const endPull =
+    pulledName === undefined ? undefined : await engine.gateway.preferRegistry(pulledName, logins(pulledName));
   // The classic builder also names the base images that it pulls.
   const statesAllNames = action === 'tag' || action === 'import' || query.get('version') === '2';
   const releaseNames = engine.names.claim(statesAllNames ? produced.requestedNames : 'any');
@@ -82,10 +91,12 @@ export async function serveNamingRequest(
     const images = await relayMessages(await forwardToDockerd(engine.socket, request, response), response, produced);
     await deliverImages(
       engine,
-      images.map((image) => ({ ...image, login, isFromRegistry: endPull !== undefined })),
+      images.map((image) => ({ ...image, logins, isFromRegistry: endPull !== undefined })),
     );
     if (produced.untaggedDigest !== undefined) {
       engine.untagged.hold(produced.untaggedDigest);
+      // The request that tags it has no logins, and comes when its base image may have lost its name.
+      await engine.completeImage(produced.untaggedDigest, logins);
     }
   } finally {
     releaseNames();

@@ -6,6 +6,9 @@ import { fullImageName } from '../../images/oci/layout-index.ts';
 import { isDigest } from '../../images/oci/oci.ts';
 import type { RegistryLogin } from '../../images/outbound/host-credentials.ts';
 
+/** Returns the login that a client has sent for the registry of an image, which is given by its full name. */
+export type ClientLogins = (name: string) => RegistryLogin | undefined;
+
 export interface ProducedImage {
   /** The full name. */
   readonly name: string;
@@ -15,8 +18,7 @@ export interface ProducedImage {
   readonly origin: 'local' | 'pulled' | 'base';
   /** Set if the registry has answered a pull that the cluster could have answered with a loaded image. */
   readonly isFromRegistry?: boolean;
-  /** What the client has pulled it with. */
-  readonly login?: RegistryLogin | undefined;
+  readonly logins?: ClientLogins | undefined;
 }
 
 /** An output of a build. */

@@ -55,6 +55,12 @@ function storedLogin(entry: JsonObject): RegistryLogin | undefined {
   return username === '' ? undefined : { username, password };
 }
 
+/** Returns the login for a registry from a table such as `auths` in Docker's config.json. */
+export function loginInTable(auths: JsonObject, registry: string): RegistryLogin | undefined {
+  const key = keyIn(auths, registry);
+  return key === undefined ? undefined : storedLogin(objectOrEmpty(auths[key]));
+}
+
 /** Returns the output of a credential helper, which is empty if the helper fails. */
 function runHelper(name: string, verb: 'get' | 'list', input: string, user: HostUser): Promise<JsonObject> {
   return new Promise((resolve) => {
@@ -86,7 +92,7 @@ async function loginIn(
   const helper = helperKey === undefined ? config['credsStore'] : helpers[helperKey];
   const server = authKey ?? (registry === 'docker.io' ? hubServer : registry);
   const stored = typeof helper === 'string' && helper !== '' ? await queryHelper(helper, server, user) : undefined;
-  return stored ?? (authKey === undefined || onlyHelpers ? undefined : storedLogin(objectOrEmpty(auths[authKey])));
+  return stored ?? (onlyHelpers ? undefined : loginInTable(auths, registry));
 }
 
 /** Returns what `docker login` or `podman login` stored for a registry, from the file or from its credential helper. */
