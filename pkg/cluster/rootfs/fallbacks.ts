@@ -30,7 +30,7 @@ function nginxFallbacks(cache: string): readonly string[] {
   const goneSuites = readdirSync(debs).filter((suite) => hasMark(suite, '.gone') && !hasMark(suite, '.complete'));
   return goneSuites.map(
     (suite) =>
-      `a newer nginx replaces that of Debian ${suite} in the built-in images, because no mirror had that release; ` +
+      `the built-in images lack the nginx of Debian ${suite}, because no mirror had that release; ` +
       `set DEBIAN_ARCHIVE, and delete ${path.join(debs, suite)} to try again`,
   );
 }

@@ -3,6 +3,7 @@ import { symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { resolveInRoot } from '../../base/files/resolve-in-root.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { hasNamedVersion } from '../../cri/client/substitutes.ts';
 import { fingerprint } from './fingerprint.ts';
 import { nginxTags } from './workload-images.ts';
 
@@ -41,10 +42,15 @@ test('resolveInRoot follows absolute and relative links without leaving the root
   ]);
 });
 
-test('the nginx tags of an unavailable Debian release go to the next release', () => {
+test('the nginx aliases of an unavailable Debian release go to the next release', () => {
   expect(nginxTags(() => true).get('bookworm')).toEqual(['1.16.0', '1.16.1']);
   expect(Object.fromEntries(nginxTags((suite) => suite !== 'bullseye'))).toEqual({
-    bookworm: ['1.14.2', '1.14', '1.15.12', '1.18.0', '1.18', '1.16.0', '1.16.1'],
+    bookworm: ['1.14.2', '1.14', '1.15.12', '1.16.0', '1.16.1'],
     trixie: ['latest'],
   });
+});
+
+test('no alias of nginx except latest counts as the version that it names', () => {
+  const aliases = [...nginxTags(() => true).values()].flat();
+  expect(aliases.filter((tag) => hasNamedVersion(`docker.io/library/nginx:${tag}`))).toEqual(['latest']);
 });

@@ -27,12 +27,13 @@ import { cacheFiles } from '../state/layout.ts';
 /**
  * The Debian releases whose nginx is packaged, oldest first, with additional tags. Debian no longer publishes the
  * versions that tutorials use, so an available version stands in for each. Versions that tutorials upgrade between
- * (1.14.2 to 1.16.1, 1.15.12 to 1.16.0) stay distinct. The Server header shows the real version.
+ * (1.14.2 to 1.16.1, 1.15.12 to 1.16.0) stay distinct. The Server header shows the real version. Only an offline
+ * cluster uses these tags: see `hasNamedVersion`.
  */
 const nginxSuites = [
-  { suite: 'bullseye', ownTags: ['1.18.0', '1.18'], aliases: ['1.14.2', '1.14', '1.15.12'] },
-  { suite: 'bookworm', ownTags: ['1.22.1', '1.22'], aliases: ['1.16.0', '1.16.1'] },
-  { suite: 'trixie', ownTags: [], aliases: ['latest'] },
+  { suite: 'bullseye', aliases: ['1.14.2', '1.14', '1.15.12'] },
+  { suite: 'bookworm', aliases: ['1.16.0', '1.16.1'] },
+  { suite: 'trixie', aliases: ['latest'] },
 ] as const;
 
 /** The libraries that nginx and bash load in any of these releases. */
@@ -42,13 +43,13 @@ const nginxLibraries = [
   ...['libssl.so.3', 'libcrypto.so.3', 'libz.so.1', 'libzstd.so.1', 'libtinfo.so.6'],
 ];
 
-/** Maps each available release to its additional tags. A release takes over the tags of older, unavailable ones. */
+/** Maps each available release to its additional tags. A release takes over those of older, unavailable ones. */
 export function nginxTags(isAvailable: (suite: string) => boolean): ReadonlyMap<PackageGroup, readonly string[]> {
   const tags = new Map<PackageGroup, readonly string[]>();
   let inherited: readonly string[] = [];
-  for (const { suite, ownTags, aliases } of nginxSuites) {
+  for (const { suite, aliases } of nginxSuites) {
     if (isAvailable(suite)) tags.set(suite, [...inherited, ...aliases]);
-    inherited = tags.has(suite) ? [] : [...inherited, ...aliases, ...ownTags];
+    inherited = tags.has(suite) ? [] : [...inherited, ...aliases];
   }
   return tags;
 }

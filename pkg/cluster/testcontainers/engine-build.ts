@@ -5,12 +5,14 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { errorMessage } from '../../base/errors.ts';
+import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { BuildRequest } from '../builder/build-request.ts';
 import { listContext, type ContextFile } from '../builder/context-files.ts';
 import { readLibraryBuild } from '../builder/library-options.ts';
 import type { BuildImageOptions } from '../contracts/workload-cluster.ts';
 import { engineFacts, unlessMissing } from '../drivers/docker/engine.ts';
 import type { ListedImage } from '../images/list-images.ts';
+import { builtInBaseWarning } from '../images/store/built-in-images.ts';
 import { tarStream, type TarEntry } from '../images/oci/tar-stream.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
 import { dockerfileImages, replaceDockerfileImages } from './dockerfile-images.ts';
@@ -51,11 +53,15 @@ async function provideBaseImage(
     return isInEngine ? undefined : copyBaseImage(builder, loaded);
   }
   if (engineId !== undefined) return undefined;
-  const pulledName = await builder.pull?.(name).catch(() => undefined);
-  if (pulledName !== undefined) return pulledName;
   const builtIn = clusterImages.find((image) => image.name === name && image.source === 'built-in');
+  if (builder.pull !== undefined) {
+    return builder.pull(name).catch((err: unknown) => {
+      if (builtIn === undefined || !hasNamedVersion(name) || !isConnectionFailure(errorMessage(err))) return undefined;
+      process.emitWarning(builtInBaseWarning(name), 'CoxswainWarning');
+      return copyBaseImage(builder, builtIn);
+    });
+  }
   if (builtIn !== undefined) return copyBaseImage(builder, builtIn);
-  if (builder.pull !== undefined) return undefined;
   throw new Error(`the cluster is offline, and neither it nor the engine has ${name}; pull or load that image first`);
 }
 

@@ -24,8 +24,9 @@ async function start(
   offline: boolean,
   pulled: string | Error,
   imagePullPolicy = 'IfNotPresent',
+  image = 'nginx:1.26',
 ): Promise<readonly string[]> {
-  writeFileSync(file, JSON.stringify({ offline, builtIn: { 'docker.io/library/nginx:1.26': ['built'] } }));
+  writeFileSync(file, JSON.stringify({ offline, builtIn: { [`docker.io/library/${image}`]: ['built'] } }));
   const [clock, seen] = [new VirtualClock(), [] as string[]];
   const events = new PodEvents(clock);
   events.connect({ record: (_object, { type, reason }) => void seen.push(`${type} ${reason}`) });
@@ -34,7 +35,7 @@ async function start(
     imageStatus: () => Promise.resolve({ id } as Image),
     pullImage: () => (pulled instanceof Error ? Promise.reject(pulled) : Promise.resolve((id = pulled))),
   };
-  const container = { name: 'web', image: 'nginx:1.26', imagePullPolicy } as Container;
+  const container = { name: 'web', image, imagePullPolicy } as Container;
   const pod = { metadata: { uid: 'u' }, spec: { containers: [container] } } as unknown as Pod;
   const result = await new ImagePuller({ clock, events, cri, hostImages }, { parallelMax: 1 })
     .ensure(pod, container, [], {} as never, new AbortController())
@@ -63,6 +64,13 @@ test.each([
   'Get "https://registry-1.docker.io/v2/": dial tcp: lookup registry-1.docker.io: no such host',
 ])('a node that pulls directly uses the built-in image after the error %s', async (message) => {
   expect(await start(false, new Error(message))).toEqual(['built', 'Normal Pulling', 'Warning BuiltInImage']);
+});
+
+test.each(['nginx:1.14.2', 'busybox:1.37'])('%s has another version, so it is used only offline', async (image) => {
+  const error = new Error(`Head "${manifest}": dial tcp 192.0.2.1:443: connect: network is unreachable`);
+  expect(await start(false, error, 'IfNotPresent', image)).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
+  expect(await hostImages.pullAdvice(`docker.io/library/${image}`, error.message)).toContain('has another version');
+  expect(await start(true, error, 'Always', image)).toEqual(['built', 'Normal Pulling', 'Normal BuiltInImage']);
 });
 
 test.each([

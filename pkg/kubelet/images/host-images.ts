@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { decryptText } from '../../base/crypto/aes-gcm.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
+import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
@@ -22,6 +23,9 @@ interface Settings {
 
 /** Longer than the host's timeout for a credential helper. */
 const requestMsMax = 40_000;
+const offlineAdvice =
+  'the cluster is offline, so it reaches only registries that run in it: use "coxswain load IMAGE", or run "coxswain start --offline=false"';
+const standInAdvice = "Coxswain's built-in image of this name has another version, so only an offline cluster uses it";
 
 /** Image settings that the host of a local cluster passes to a node. On other nodes, the file is absent. */
 export class HostImages {
@@ -46,10 +50,11 @@ export class HostImages {
     return Object.keys(await this.#settings()).length > 0;
   }
 
-  /** Returns a sentence for a pull that got no connection, if the cluster's settings can be the cause. */
-  async connectionAdvice(): Promise<string | undefined> {
-    if ((await this.#settings()).offline !== true) return undefined;
-    return 'the cluster is offline, so it reaches only registries that run in it: use "coxswain load IMAGE", or run "coxswain start --offline=false"';
+  /** Returns a sentence for a failed pull, if the cluster's settings can be the cause. */
+  async pullAdvice(fullName: string, error: string): Promise<string | undefined> {
+    const { offline = false, builtIn } = await this.#settings();
+    if (offline) return isConnectionFailure(error) ? offlineAdvice : undefined;
+    return builtIn?.[fullName] === undefined || hasNamedVersion(fullName) ? undefined : standInAdvice;
   }
 
   /** Returns a result if the image is one that Coxswain builds under the name of a public image. */

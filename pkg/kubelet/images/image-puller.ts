@@ -8,6 +8,7 @@ import { CriError } from '../../cri/client/cri-error.ts';
 import { imageNameError, normalizeImage } from '../../cri/client/image-name.ts';
 import type { PullClient } from '../../cri/client/pull-client.ts';
 import type { Image, SandboxConfig } from '../../cri/client/messages.ts';
+import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { CrashBackoff } from '../pod/crash-backoff.ts';
 import { podUid } from '../contracts/labels.ts';
@@ -35,11 +36,6 @@ const namedFailures = [
 ] as const;
 /** A prefix of runtime errors that is omitted from events. */
 const unknownStatus = 'rpc error: code = Unknown desc = ';
-/**
- * Matches a pull whose first request got no connection, without a proxy. Servers and the node image pull that way.
- * Other nodes pull through their cluster's registry, which decides itself when to serve a built-in image.
- */
-const noConnection = /(?:\/v2\/|\/manifests\/[^"]*)": dial tcp/;
 
 /** An image is not available. Contains the reason and message for the container's status. */
 export class ImageError extends Error {
@@ -105,7 +101,7 @@ export class ImagePuller {
   readonly #progress: PullClient['progress'];
   readonly #records: PullRecords | undefined;
   readonly #nodeCredentials: CredentialLookup;
-  readonly #hostImages: Pick<HostImages, 'builtIn' | 'connectionAdvice' | 'isPresent'> | undefined;
+  readonly #hostImages: Pick<HostImages, 'builtIn' | 'pullAdvice' | 'isPresent'> | undefined;
   constructor(
     deps: {
       readonly pulls?: Pick<PullClient, 'progress'>;
@@ -118,7 +114,7 @@ export class ImagePuller {
       readonly records?: PullRecords;
       /** The node's own credentials, and those that its providers return for the pod. */
       readonly nodeCredentials?: CredentialLookup | undefined;
-      readonly hostImages?: Pick<HostImages, 'builtIn' | 'connectionAdvice' | 'isPresent'> | undefined;
+      readonly hostImages?: Pick<HostImages, 'builtIn' | 'pullAdvice' | 'isPresent'> | undefined;
     },
     options: ImagePullerOptions,
   ) {
@@ -183,8 +179,11 @@ export class ImagePuller {
     // An expired login of the host must not block a public image, which the pod would get on any other cluster.
     const endsAnonymously = credentials.length === 0 && ofNode.length > 0 && (await this.#hostImages?.isPresent());
     const attempts = [...credentials, ...ofNode, ...(endsAnonymously === true ? [undefined] : [])];
-    const substitute = (error: string): Image | undefined =>
-      builtIn !== undefined && (builtIn.offline || noConnection.test(error)) ? present : undefined;
+    // Servers and the node image pull directly. Other nodes get a built-in image from their cluster's registry.
+    const substitute = (error: string): Image | undefined => {
+      const isAllowed = builtIn?.offline === true || (hasNamedVersion(full) && isConnectionFailure(error));
+      return builtIn !== undefined && isAllowed ? present : undefined;
+    };
     const what = { image, full, key, sandbox, signal, substitute, formerId: present?.id };
     const pulled = await this.#pull(pod, container, { ...what, credentials: attempts });
     this.#reportBuiltIn(pod, container, await this.#hostImages?.builtIn(full, pulled.ref));
@@ -268,7 +267,7 @@ export class ImagePuller {
       const cause = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
       const substitute = what.substitute(cause);
       if (substitute !== undefined) return pullable(substitute);
-      const advice = noConnection.test(cause) ? await this.#hostImages?.connectionAdvice() : undefined;
+      const advice = await this.#hostImages?.pullAdvice(full, cause);
       const text = advice === undefined ? cause : `${cause}; ${advice}`;
       const [reason, message] = pullFailure(image, text);
       this.#backoff.value.next(key, nowMs, nowMs);

@@ -65,7 +65,7 @@ export interface KubeletDeps extends ServiceDependencies {
   /** Returns the node's own registry credentials, and those that its providers return for the pod. */
   readonly nodeCredentials?: (image: string, pulling: PullingPod) => Promise<readonly PullCredential[]>;
   /** Identifies the built-in images of a local cluster. */
-  readonly hostImages?: Pick<HostImages, 'builtIn' | 'connectionAdvice' | 'isPresent' | 'prepareForUserNamespace'>;
+  readonly hostImages?: Pick<HostImages, 'builtIn' | 'pullAdvice' | 'isPresent' | 'prepareForUserNamespace'>;
   readonly mounter: Mounter;
   /** Used if graceful node shutdown is configured. */
   readonly shutdowns: ShutdownWatch;

@@ -66,7 +66,7 @@ pod_limits_are_in_the_kernel() { # Debian's systemd mounts only cgroup v2
   local limits="{ requests: { cpu: 10m }, limits: { memory: 64Mi, cpu: 500m } }" uid folder
   kubectl apply -f - <<END
 { apiVersion: v1, kind: Pod, metadata: { name: limited }, spec: { nodeName: m-k8s, terminationGracePeriodSeconds: 1,
-  containers: [{ name: nginx, image: 'nginx:1.14.2', resources: $limits }] } }
+  containers: [{ name: nginx, image: 'nginx:1.26', resources: $limits }] } }
 END
   kubectl wait pod/limited --for=condition=Ready --timeout=30m --request-timeout=0
   uid=$(kubectl get pod limited -o 'jsonpath={.metadata.uid}')

@@ -140,6 +140,9 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
   };
   try {
     await gateway.start();
+    if (!config.network.offline) {
+      names.forgetBuiltInImages();
+    }
     await names.untagForeignImages();
   } catch (err) {
     await stop();

@@ -99,3 +99,13 @@ test.each([
   expect(engine.get('busybox')).toBe(digest);
   expect(cluster.has('busybox')).toBe(false);
 });
+
+test('a built-in base image loses its name when the engine starts with access to registries', async () => {
+  await produce('nginx', 'built-in', 'base');
+  await produce('redis', 'pulled', 'base');
+  names = new EngineNames(transfer, directory);
+  names.forgetBuiltInImages();
+  await names.untagForeignImages();
+  await names.followCluster();
+  expect([...engine.keys()].sort()).toEqual(['app', 'redis']);
+});

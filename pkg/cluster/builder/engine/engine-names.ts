@@ -12,7 +12,7 @@ export interface ImageTransfer {
   inEngine(): Promise<ImageDigests>;
   inCluster(): ImageDigests;
   /** Whether this is the cluster's built-in image of that name. */
-  isBuiltIn(image: ResolvedImage): boolean;
+  isBuiltIn(image: Pick<ResolvedImage, 'name' | 'digest'>): boolean;
   /** Loads all of the images on all nodes, or rejects. Returns their digests there. */
   copyToCluster(images: readonly ResolvedImage[]): Promise<ImageDigests>;
   /** Gives the engine the cluster's image. Returns its digest, or undefined if the cluster lacks a part of it. */
@@ -70,7 +70,16 @@ export class EngineNames {
     return done;
   }
 
-  /** Call this first. The images that an earlier user has left in the engine lose their names, but stay cached. */
+  /** Makes the next build ask the registry for a base image that it has got as a built-in one. */
+  forgetBuiltInImages(): void {
+    for (const [name, { engine }] of this.#meanings) {
+      if (engine !== undefined && this.#transfer.isBuiltIn({ name, digest: engine })) {
+        this.#meanings.delete(name);
+      }
+    }
+  }
+
+  /** Call this before any request. The images that an earlier user has left lose their names, but stay cached. */
   async untagForeignImages(): Promise<void> {
     const images = Object.entries(await this.#transfer.inEngine());
     const foreign = images.filter(([name, digest]) => this.#meanings.get(name)?.engine !== digest);

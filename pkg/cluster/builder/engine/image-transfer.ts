@@ -7,7 +7,7 @@ import { namedRow } from '../../images/oci/image-archives.ts';
 import { fullImageName, imageName, isPulledImage, topDigest, type LayoutImage } from '../../images/oci/layout-index.ts';
 import { downloadBlob } from '../../images/outbound/registry-blob.ts';
 import type { RegistryAccess } from '../../images/outbound/registry-requests.ts';
-import { allImages, clusterBlobStores, imagePlaces, userImages } from '../../images/store/cluster-images.ts';
+import { clusterBlobStores, imagePlaces, isBuiltInImage, userImages } from '../../images/store/cluster-images.ts';
 import { BuildCache, type ImageDigests } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { EngineStore } from '../store/engine-store.ts';
@@ -68,9 +68,8 @@ export class ContainerdImageTransfer implements ImageTransfer {
     return row !== undefined && !isPulledImage(row);
   }
 
-  isBuiltIn({ name, digest }: ResolvedImage): boolean {
-    const rows = allImages(imagePlaces(this.#setup.stateDirectory));
-    return this.#userImage(name) === undefined && rows.some((row) => imageName(row) === name && row.digest === digest);
+  isBuiltIn({ name, digest }: Pick<ResolvedImage, 'name' | 'digest'>): boolean {
+    return isBuiltInImage(imagePlaces(this.#setup.stateDirectory), name, digest);
   }
 
   async #withLease<T>(work: (client: ContainerdClient) => Promise<T>): Promise<T> {

@@ -68,6 +68,7 @@ export function nodeImagesOptions(
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
     registryDigest: (name) => registryDigest(name, network, process.env, containerUrl),
+    isOnline: !network.offline,
     isOffline,
     advice: (name) => (isOffline(name) ? `the cluster is offline: ${advice}` : undefined),
   };

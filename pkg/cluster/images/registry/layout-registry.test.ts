@@ -17,6 +17,7 @@ const here = [
   hub('nginx:1'),
   hub('busybox:1'),
   hub('coxswain:current'),
+  hub('nginx:1.26'),
   hub('app:2'),
   'localhost/nginx:1',
   'r.test/my_app:1',
@@ -26,7 +27,7 @@ const saved = [hub('busybox:1'), hub('app:2'), hub('app:3')];
 beforeAll(async () => {
   for (const [from, names] of Object.entries({ here, saved }))
     writeSampleLayout(path.join(directory, from), Object.fromEntries(names.map((name) => [name, imageOf(from, name)])));
-  writeFileSync(path.join(directory, 'here/loaded'), here.slice(3).join('\n'));
+  writeFileSync(path.join(directory, 'here/loaded'), here.slice(4).join('\n'));
   port = await freePort();
   running = layoutRegistry(
     path.join(directory, 'here'),
@@ -87,15 +88,15 @@ test('a built-in image is not served while its registry is reachable, but loaded
 
 test('the status line for an absent tag or digest lists the images and gives advice', async () => {
   const tag = await send('library/nginx/manifests/2?ns=docker.io', 'k1', 'HEAD');
-  expect(tag.statusText).toBe('image nginx:2 is not in this cluster, which has nginx:1; load it');
+  expect(tag.statusText).toBe('image nginx:2 is not in this cluster, which has nginx:1, nginx:1.26; load it');
   const pinned = await send(`library/redis/manifests/sha256:${'0'.repeat(64)}?ns=docker.io`, 'k1', 'HEAD');
   expect(pinned.statusText).toMatch(/^image redis@sha256:0+ is not in this cluster, which has app, busybox, /);
 });
 
-test('containerd is redirected to the registry of a missing image, whose error it then reports', async () => {
+test('containerd is redirected to the registry of a missing image or version, whose error it then reports', async () => {
   const other = await freePort();
   const layout = path.join(directory, 'here');
-  const served = layoutRegistry(layout, { host: '127.0.0.1', port: other }, { redirects: true }).run(stop.signal);
+  const served = layoutRegistry(layout, { host: '127.0.0.1', port: other }, { isOnline: true }).run(stop.signal);
   running = Promise.all([running, served]).then(() => undefined);
   await listening(other);
   const urls = [
@@ -104,6 +105,8 @@ test('containerd is redirected to the registry of a missing image, whose error i
     'app/manifests/1?ns=localhost:5003',
     'library/app/manifests/2?ns=docker.io',
     'r.test/app/manifests/1',
+    'library/nginx/manifests/1?ns=docker.io',
+    'library/nginx/manifests/1.26?ns=docker.io',
   ];
   const responses = urls.map((url) => fetch(`http://127.0.0.1:${other}/v2/${url}`, { redirect: 'manual' }));
   expect((await Promise.all(responses)).map(({ status, headers }) => headers.get('location') ?? status)).toEqual([
@@ -112,6 +115,8 @@ test('containerd is redirected to the registry of a missing image, whose error i
     'http://localhost:5003/v2/app/manifests/1',
     200,
     404,
+    'https://registry-1.docker.io/v2/library/nginx/manifests/1',
+    200,
   ]);
 });
 

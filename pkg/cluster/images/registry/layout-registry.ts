@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { isIP } from 'node:net';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
+import { hasNamedVersion } from '../../../cri/client/substitutes.ts';
 import type { RegistryMirror } from '../../config/cluster-settings.ts';
 import { serveUntil, type ListenAddress } from '../../host/serve-until.ts';
 import { hostnameOf, isLoopback } from '../outbound/host-proxy.ts';
@@ -30,6 +31,8 @@ export interface NodeImagesOptions {
   readonly replaced?: string | undefined;
   /** The cluster's local registry. Only nodes get its images. */
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
+  /** Set unless the cluster is offline. A built-in image then never stands in for another version. */
+  readonly isOnline?: boolean | undefined;
   /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
   readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
   /** Whether the cluster's settings keep it from a registry. Only then is the tag of a pulled image served. */
@@ -90,6 +93,10 @@ export function redirectToNextHost(
   return true;
 }
 
+function taggedName({ registry = 'docker.io', repository, reference }: ContentRequest): string {
+  return `${registry}/${repository}:${reference}`;
+}
+
 /** The images that nodes get without an external registry, by full name: loaded, pushed, saved and built-in ones. */
 export class NodeImages {
   readonly #options: NodeImagesOptions;
@@ -121,7 +128,7 @@ export class NodeImages {
   }
 
   async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
-    const { pushed, isReachable, isOffline } = this.#options;
+    const { pushed, isOnline, isReachable, isOffline } = this.#options;
     let found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
     if (isNode && found?.registryDigest && (await this.#wasPushed(wanted, found.registryDigest))) found = undefined;
     if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
@@ -130,7 +137,9 @@ export class NodeImages {
     if (found === undefined || wanted.reference === found.digest) return found;
     const { registry = 'docker.io' } = wanted;
     if (found.origin === 'pulled') return isOffline?.(registry) === true ? found : undefined;
-    return found.origin === 'built-in' && (await isReachable?.(registry)) === true ? undefined : found;
+    if (found.origin !== 'built-in') return found;
+    if (isOnline === true && !hasNamedVersion(taggedName(wanted))) return undefined;
+    return (await isReachable?.(registry)) === true ? undefined : found;
   }
 
   /** Serves a request, or throws RegistryError. `elsewhere` is tried first, and returns whether it has responded. */
@@ -159,15 +168,10 @@ export class NodeImages {
   }
 }
 
-export interface LayoutRegistryOptions extends NodeImagesOptions {
-  /** Whether a request for a missing image is redirected to any registry, and not only to one in the cluster. */
-  readonly redirects?: boolean;
-}
-
 /** A read-only registry for the images of one OCI layout. Nodes try it first for images of any registry. */
-export function layoutRegistry(layout: string, place: ListenAddress, options: LayoutRegistryOptions = {}): Runnable {
+export function layoutRegistry(layout: string, place: ListenAddress, options: NodeImagesOptions = {}): Runnable {
   const images = new NodeImages(layout, options);
-  const network = { offline: options.redirects !== true, mirrors: [] };
+  const network = { offline: options.isOnline !== true, mirrors: [] };
   const listener = registryListener((request, response) =>
     images.handle(request, response, () => Promise.resolve(redirectToNextHost(request, response, network))),
   );

@@ -87,6 +87,12 @@ export function allImages(places: Pick<ImagePlaces, 'layout' | 'saved'>): readon
   return lastByName([...imagesIfPresent(places.layout), ...userImages(places)]);
 }
 
+/** Whether a name and a digest are those of a built-in image that the user has not replaced. */
+export function isBuiltInImage(places: Pick<ImagePlaces, 'layout' | 'saved'>, name: string, digest: string): boolean {
+  const isReplaced = userImages(places).some((row) => imageName(row) === name);
+  return !isReplaced && imagesIfPresent(places.layout).some((row) => imageName(row) === name && row.digest === digest);
+}
+
 /** Returns the layouts of the builds that have lost their tags. Hidden ones are being written or removed. */
 export function replacedLayouts(replaced: string): readonly string[] {
   return listDirectory(replaced)

@@ -20,7 +20,7 @@ export function nodeRegistry({ layout, replaced }: ImagePlaces): NodeRegistry {
   const isReachable = (registry: string): Promise<boolean> => reachability.check(registry);
   const isHubReachable = offline ? undefined : isReachable('docker.io');
   return {
-    service: layoutRegistry(layout, address, { replaced, isReachable, redirects: !offline }),
+    service: layoutRegistry(layout, address, { replaced, isReachable, isOnline: !offline }),
     async warnIfHubIsUnreachable() {
       if ((await isHubReachable) === false) process.stderr.write(`warning: ${unreachableHubWarning}\n`);
     },
