@@ -5,12 +5,12 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 import { containerUrl } from '../drivers/docker/container-address.ts';
 import { listUsersWith, runInSandbox, runningRuntimes, startJanitor } from '../drivers/namespaces/image-host.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import { tagAtLoad } from '../drivers/namespaces/registry-config.ts';
 import { provideConnectionFile } from '../host/connection.ts';
 import type { ImageNode } from '../images/changes/node-set.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { ImageManager } from '../images/image-manager.ts';
 import type { ImageUser } from '../images/retention/image-users.ts';
-import { registryDigest } from '../images/outbound/registry-digest.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
 import { sandboxOf } from '../state/layout.ts';
 import type { BackendContext } from './backend.ts';
@@ -40,7 +40,11 @@ export function namespacesImages(
     startJanitor: nodes.length === 0 ? undefined : (workDirectory) => startJanitor(root, workDirectory),
     listUsers: () => listClusterImageUsers(stateDirectory),
     registryDigest: (name) =>
-      registryDigest(name, clusterSettingsOf(spec).network, env, (url) => containerUrl(url, env)),
+      tagAtLoad(root, name, {
+        network: clusterSettingsOf(spec).network,
+        env,
+        containerUrl: (url) => containerUrl(url, env),
+      }),
     env,
     signal,
   });

@@ -178,7 +178,7 @@ export class ImageManager {
     const rowFor = async (image: StagedImage): Promise<LayoutImage> =>
       image.isPulled === true
         ? markPulled(loadedRow(image, undefined))
-        : loadedRow(image, await registryDigest?.(image.name));
+        : loadedRow(image, image.registryDigest ?? (await registryDigest?.(image.name)));
     const lookingUp = Promise.all(staged.map(rowFor));
     const ids = new Map<string, string>();
     for (const stagedImage of staged) {

@@ -13,8 +13,10 @@ import {
   loadedAnnotation,
   loadedNames,
   markPulled,
+  registryDigestOf,
   replacedAnnotation,
   topDigest,
+  withRegistryDigest,
   type LayoutImage,
 } from '../images/oci/layout-index.ts';
 import { isPinned, readReplacedBuilds } from '../images/retention/replaced-builds.ts';
@@ -47,6 +49,13 @@ export function isBuiltImage(layout: string): (image: LayoutImage) => boolean {
   // Each pull also adds a digest reference.
   return (image) =>
     isBuilt(imageName(image), image.digest) || (imageName(image).includes('@') && builtDigests.has(image.digest));
+}
+
+/** Records how an image relates to its registry, so that a later push wins in a restored cluster too. */
+function withOrigin(image: LayoutImage, userRow: LayoutImage | undefined): LayoutImage {
+  if (userRow !== undefined && isPulledImage(userRow)) return markPulled(image);
+  const isLoaded = userRow !== undefined && [topDigest(userRow), userRow.digest].includes(image.digest);
+  return withRegistryDigest(image, isLoaded ? registryDigestOf(userRow) : image.digest);
 }
 
 export interface SavedImages {
@@ -91,7 +100,7 @@ export function imagesToSave(
       }
     }
   }
-  const pulledNames = new Set(userImages(places).filter(isPulledImage).map(imageName));
-  const rows = [...images].map(([name, image]) => (pulledNames.has(name) ? markPulled(image) : image));
+  const userRows = new Map(userImages(places).map((row) => [imageName(row), row]));
+  const rows = [...images].map(([name, image]) => withOrigin(image, userRows.get(name)));
   return { images: rows, incomplete: [...incomplete] };
 }

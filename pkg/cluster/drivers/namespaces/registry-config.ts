@@ -3,9 +3,9 @@ import path from 'node:path';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
-import { PushedImages } from '../../images/registry/pushed-images.ts';
-import { registryDigest } from '../../images/outbound/registry-digest.ts';
-import type { ContainerLookup } from '../../images/outbound/registry-requests.ts';
+import { isLocalRegistry, PushedImages } from '../../images/registry/pushed-images.ts';
+import { absentTag, currentDigest, digestAtLoad } from '../../images/outbound/registry-digest.ts';
+import type { ContainerLookup, RegistryAccess } from '../../images/outbound/registry-requests.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import type { NodeImagesOptions } from '../../images/registry/layout-registry.ts';
@@ -50,6 +50,13 @@ export function needsUplink(network: NetworkSettings): boolean {
   return pullsFromOutside(network) || (network.hostLoopbackPorts ?? []).length > 0;
 }
 
+/** Returns what a load records about the registry's tag, so that a later push can be recognized. */
+export async function tagAtLoad(root: string, name: string, access: RegistryAccess): Promise<string | undefined> {
+  const [, registry, repository = '', tag = ''] = /^([^/]+)\/([^@]+):([^:]+)$/.exec(name) ?? [];
+  if (!isLocalRegistry(registry, access.network.localRegistryPort)) return digestAtLoad(name, access);
+  return (await new PushedImages(sandboxFiles.localRegistry.pathIn(root)).latestPush(repository, tag)) ?? absentTag;
+}
+
 export function nodeImagesOptions(
   root: string,
   { network, runtime, key }: RegistryConfig,
@@ -67,7 +74,7 @@ export function nodeImagesOptions(
     replaced,
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
-    registryDigest: (name) => registryDigest(name, network, process.env, containerUrl),
+    registryDigest: (name) => currentDigest(name, { network, env: process.env, containerUrl }),
     isOnline: !network.offline,
     isOffline,
     advice: (name) => (isOffline(name) ? `the cluster is offline: ${advice}` : undefined),

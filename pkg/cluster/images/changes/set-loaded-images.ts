@@ -13,7 +13,7 @@ import {
   loadedAnnotation,
   loadedNames,
   nameAnnotation,
-  registryDigestAnnotation,
+  withRegistryDigest,
   type LayoutImage,
 } from '../oci/layout-index.ts';
 import { linkOrCopy, OciLayout } from '../oci/oci-layout.ts';
@@ -25,9 +25,8 @@ export function loadedRow(
   registryDigest: string | undefined,
 ): LayoutImage {
   const annotations: Record<string, string> = { [nameAnnotation]: name, [loadedAnnotation]: 'true' };
-  if (registryDigest !== undefined) annotations[registryDigestAnnotation] = registryDigest;
   if (indexes.length > 0) annotations[indexesAnnotation] = indexes.map(({ digest }) => digest).join(',');
-  return { ...manifest, platform: hostPlatform(), annotations };
+  return withRegistryDigest({ ...manifest, platform: hostPlatform(), annotations }, registryDigest);
 }
 
 /** A hash, because team/my/app and team/my_app are different images. Later files win over earlier ones. */

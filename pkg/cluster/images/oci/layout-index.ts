@@ -15,8 +15,8 @@ export const loadedAnnotation = 'io.coxswain.image.loaded';
 /** Marks a loaded image that `docker pull` has delivered. It does not take precedence over its registry. */
 const pulledAnnotation = 'io.coxswain.image.pulled';
 
-/** What `registryDigest` returned for the name of a loaded image, when it was loaded. */
-export const registryDigestAnnotation = 'io.coxswain.image.registry-digest';
+/** What the registry had under an image's name when that was loaded or pulled. A push changes it, and then wins. */
+const registryDigestAnnotation = 'io.coxswain.image.registry-digest';
 
 /** The digests of the indexes above a loaded image's manifest, the outermost first. Their content is in indexes/. */
 export const indexesAnnotation = 'io.coxswain.image.indexes';
@@ -59,6 +59,15 @@ export function markLoaded(image: LayoutImage): LayoutImage {
 
 export function markPulled(image: LayoutImage): LayoutImage {
   return { ...image, annotations: { ...image.annotations, [pulledAnnotation]: 'true' } };
+}
+
+export function registryDigestOf({ annotations }: LayoutImage): string | undefined {
+  return annotations?.[registryDigestAnnotation];
+}
+
+export function withRegistryDigest(image: LayoutImage, digest: string | undefined): LayoutImage {
+  if (digest === undefined) return image;
+  return { ...image, annotations: { ...image.annotations, [registryDigestAnnotation]: digest } };
 }
 
 export function isPulledImage({ annotations }: LayoutImage): boolean {

@@ -10,17 +10,19 @@ import { managerWithoutNodes } from '../../testing/image-manager.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../../testing/sample-images.ts';
 import { layoutRegistry } from '../registry/layout-registry.ts';
 import { digestOf } from '../oci/oci.ts';
-import { absentTag, registryDigest } from './registry-digest.ts';
+import { absentTag, digestAtLoad } from './registry-digest.ts';
 
 const directory = temporaryDirectory('registry-digest-');
 const network = { offline: false, mirrors: [], caFiles: [] };
 const env = { HOME: directory, DOCKER_CONFIG: directory };
 let host = '';
 let pushed: string | undefined;
+let isFailing = false;
 
 const registry = createServer(({ url, headers }, response) => {
   const challenge = { 'www-authenticate': `Bearer realm="http://${host}/token",scope="pull"` };
-  if (url === '/token?scope=pull') response.end('{"token":"t"}');
+  if (isFailing) response.writeHead(503).end();
+  else if (url === '/token?scope=pull') response.end('{"token":"t"}');
   else if (headers.authorization !== 'Bearer t') response.writeHead(401, challenge).end();
   else if (pushed === undefined) response.writeHead(404).end();
   else response.writeHead(200, { 'docker-content-digest': pushed }).end();
@@ -36,16 +38,16 @@ afterAll(() => {
 test('an offline cluster asks only its mirrors, and a stopped local registry has no tags', async () => {
   pushed = digestOf('old');
   const offline = { ...network, offline: true, mirrors: [{ registry: 'r.test', url: `http://${host}` }] };
-  expect(await registryDigest(`${host}/app:1`, offline, env)).toBeUndefined();
-  expect(await registryDigest('r.test/app:1', offline, env)).toBe(pushed);
-  expect(await registryDigest(`127.0.0.1:${await freePort()}/app:1`, network, env)).toBe(absentTag);
+  expect(await digestAtLoad(`${host}/app:1`, { network: offline, env })).toBeUndefined();
+  expect(await digestAtLoad('r.test/app:1', { network: offline, env })).toBe(pushed);
+  expect(await digestAtLoad(`127.0.0.1:${await freePort()}/app:1`, { network, env })).toBe(absentTag);
 });
 
 test("a mirror can be a container's name", async () => {
   pushed = digestOf('pushed');
   const offline = { ...network, offline: true, mirrors: [{ registry: 'r.test', url: 'http://kind-registry:5000' }] };
   const containerUrl = (): Promise<URL> => Promise.resolve(new URL(`http://${host}`));
-  expect(await registryDigest('r.test/app:1', offline, env, containerUrl)).toBe(pushed);
+  expect(await digestAtLoad('r.test/app:1', { network: offline, env, containerUrl })).toBe(pushed);
 });
 
 test.each([undefined, digestOf('old')])('the later of a load and a push wins, if the tag was %s', async (before) => {
@@ -53,7 +55,7 @@ test.each([undefined, digestOf('old')])('the later of a load and a push wins, if
   const archive = path.join(directory, 'app.tar');
   writeSampleLayout(layout, {});
   writeFileSync(archive, tarOf(sampleLayoutFiles({ [`${host}/app:dev`]: sampleImage('loaded') })));
-  const options = { registryDigest: (name: string) => registryDigest(name, network, env) };
+  const options = { registryDigest: (name: string) => digestAtLoad(name, { network, env }) };
   const load = (): Promise<unknown> => managerWithoutNodes(layout, options).load([archive], () => undefined);
   const port = await freePort();
   const stop = new AbortController();
@@ -67,6 +69,9 @@ test.each([undefined, digestOf('old')])('the later of a load and a push wins, if
     expect(await isServed()).toBe(true);
     pushed = digestOf('new');
     expect(await isServed()).toBe(false);
+    isFailing = true;
+    expect(await isServed()).toBe(false);
+    isFailing = false;
     await load();
     expect(await isServed()).toBe(true);
   } finally {

@@ -1,17 +1,15 @@
 /** Finds out what a tag means in its registry, so that a push can be told from an image that was always there. */
 import { errorCode } from '../../../base/errors.ts';
 import { untilAborted } from '../../../base/signals.ts';
-import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import type { Environment } from '../../host/host-user.ts';
 import { isDigest } from '../oci/oci.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
 import { registryQueries, requestContent } from './registry-requests.ts';
-import type { ContainerLookup, RegistryAccess, RegistryQuery } from './registry-requests.ts';
+import type { RegistryAccess, RegistryQuery } from './registry-requests.ts';
 
 /** The result for a tag that the registry does not have, or does not show to this user. */
 export const absentTag = 'absent';
 
-const loadTimeoutMs = 3_000;
+const lookupMsMax = 3_000;
 
 async function digestAt(query: RegistryQuery): Promise<string | undefined> {
   const response = (await requestContent('HEAD', query)).resume();
@@ -37,14 +35,13 @@ export async function resolveTag(name: string, access: RegistryAccess, timeoutMs
   return result;
 }
 
-/** Resolves the tag of a loaded image. Names such as app:1 are left out: users cannot push to Docker Hub's library. */
-export async function registryDigest(
-  name: string,
-  network: NetworkSettings,
-  env: Environment,
-  containerUrl?: ContainerLookup,
-): Promise<string | undefined> {
-  const hasHubMirror = network.mirrors.some(({ registry }) => registry === 'docker.io');
-  if (name.startsWith('docker.io/library/') && !hasHubMirror) return undefined;
-  return resolveTag(name, { network, env, containerUrl }, loadTimeoutMs);
+/** Resolves the tag of a loaded or restored image when a node pulls it. */
+export function currentDigest(name: string, access: RegistryAccess): Promise<string | undefined> {
+  return resolveTag(name, access, lookupMsMax);
+}
+
+/** Resolves the tag of an image at its load. Names such as app:1 are left out: users cannot push to Docker Hub's library. */
+export async function digestAtLoad(name: string, access: RegistryAccess): Promise<string | undefined> {
+  const hasHubMirror = access.network.mirrors.some(({ registry }) => registry === 'docker.io');
+  return name.startsWith('docker.io/library/') && !hasHubMirror ? undefined : currentDigest(name, access);
 }

@@ -7,7 +7,7 @@ import {
   isPulledImage,
   layoutImages,
   loadedNames,
-  registryDigestAnnotation,
+  registryDigestOf,
   topDigest,
   type LayoutImage,
 } from '../oci/layout-index.ts';
@@ -28,7 +28,7 @@ import type { Content, ContentRequest } from './registry-api.ts';
 export type ImageOrigin = 'loaded' | 'pulled' | 'saved' | 'component' | 'built-in';
 
 export interface CatalogContent extends Content {
-  /** For the tag of a loaded image: what its registry had at the time, if that is known. */
+  /** For the tag of a loaded or saved image: what its registry had at the time, if that is known. */
   readonly registryDigest?: string | undefined;
   readonly origin: ImageOrigin;
 }
@@ -121,7 +121,7 @@ export class ImageCatalog {
       return {
         ...found,
         origin: isPulledImage(image) ? 'pulled' : origin,
-        registryDigest: isTagged ? image.annotations?.[registryDigestAnnotation] : undefined,
+        registryDigest: isTagged ? registryDigestOf(image) : undefined,
         ...(found.digest === image.digest && image.mediaType && { mediaType: image.mediaType }),
       };
     }

@@ -9,7 +9,7 @@ import { hostnameOf, isLoopback } from '../outbound/host-proxy.ts';
 import { mirrorApi, registryApi } from '../outbound/hosts-files.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { isDigest } from '../oci/oci.ts';
-import type { PushedImages } from './pushed-images.ts';
+import { isLocalRegistry, type PushedImages } from './pushed-images.ts';
 import {
   isRepositoryName,
   RegistryError,
@@ -102,6 +102,7 @@ export class NodeImages {
   readonly #options: NodeImagesOptions;
   readonly #forNodes: ImageCatalog;
   readonly #forOthers: ImageCatalog;
+  readonly #replacedLoads = new Set<string>();
   constructor(layout: string, options: NodeImagesOptions) {
     this.#options = options;
     this.#forNodes = new ImageCatalog(layout, options);
@@ -114,27 +115,36 @@ export class NodeImages {
 
   /** Whether a registry is the cluster's local one. */
   isLocal(registry: string | undefined): boolean {
-    const port = this.#options.pushed?.port;
-    return port !== undefined && (registry === `localhost:${port}` || registry === `127.0.0.1:${port}`);
+    return isLocalRegistry(registry, this.#options.pushed?.port);
   }
 
-  /** Whether a tag was pushed after an image had been loaded under it. `before` is its digest at the time of the load. */
-  async #wasPushed(wanted: ContentRequest, before: string): Promise<boolean> {
-    const { registry = 'docker.io', repository, reference } = wanted;
-    const now = this.isLocal(registry)
-      ? (await this.#options.pushed?.images.find(wanted))?.digest
-      : await this.#options.registryDigest?.(`${registry}/${repository}:${reference}`);
-    return isDigest(now) && now !== before;
+  /** Whether a tag was pushed after an image had been loaded under it. `before` is what the registry had at the load. */
+  async #wasPushed(wanted: ContentRequest, before: string | undefined): Promise<boolean> {
+    const { pushed, registryDigest } = this.#options;
+    if (this.isLocal(wanted.registry)) {
+      const push = await pushed?.images.latestPush(wanted.repository, wanted.reference);
+      return push !== undefined && push !== before;
+    }
+    if (before === undefined) return false;
+    const name = taggedName(wanted);
+    const load = `${name} ${before}`;
+    const now = await registryDigest?.(name);
+    // A registry that does not respond must not bring back an image that a push has replaced.
+    if (now === undefined) return this.#replacedLoads.has(load);
+    if (isDigest(now) && now !== before) this.#replacedLoads.add(load);
+    else this.#replacedLoads.delete(load);
+    return this.#replacedLoads.has(load);
   }
 
   async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
     const { pushed, isOnline, isReachable, isOffline } = this.#options;
-    let found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
-    if (isNode && found?.registryDigest && (await this.#wasPushed(wanted, found.registryDigest))) found = undefined;
-    if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
-      return (await pushed?.images.find(wanted)) ?? found;
+    const found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
     // A digest names the same content everywhere.
-    if (found === undefined || wanted.reference === found.digest) return found;
+    if (wanted.reference === found?.digest) return found;
+    const isPreferred = found?.origin === 'loaded' || (found?.origin === 'saved' && !this.isLocal(wanted.registry));
+    if (isPreferred && !(isNode && (await this.#wasPushed(wanted, found.registryDigest)))) return found;
+    if (isNode && this.isLocal(wanted.registry)) return (await pushed?.images.find(wanted)) ?? found;
+    if (found === undefined || isPreferred) return undefined;
     const { registry = 'docker.io' } = wanted;
     if (found.origin === 'pulled') return isOffline?.(registry) === true ? found : undefined;
     if (found.origin !== 'built-in') return found;

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -8,11 +9,21 @@ import { RegistryError, type Content, type ContentRequest } from './registry-api
 
 const isTag = (reference: string): boolean => /^\w[\w.-]{0,127}$/.test(reference);
 
+interface PushedContent extends Content {
+  /** Differs for each push of a manifest, even of the same one. Absent if release 2.5.0 or earlier has stored it. */
+  readonly pushId?: string | undefined;
+}
+
+/** Whether a registry is the local one of a cluster that serves it at `port`. */
+export function isLocalRegistry(registry: string | undefined, port: number | undefined): boolean {
+  return port !== undefined && (registry === `localhost:${port}` || registry === `127.0.0.1:${port}`);
+}
+
 /**
  * The storage of the local registry. It has no accounts, so all repositories share their blobs.
  *
  *   blobs/HEX                            layers, configurations and manifests
- *   repositories/REPOSITORY/REFERENCE    the digest and media type that a tag or a digest names
+ *   repositories/REPOSITORY/REFERENCE    the digest and media type that a tag or a digest names, and the ID of its push
  */
 export class PushedImages {
   readonly blobs: string;
@@ -31,14 +42,20 @@ export class PushedImages {
     return isDigest(digest) && existsSync(blobFile(this.blobs, digest));
   }
 
-  async find({ repository, kind, reference }: Omit<ContentRequest, 'registry'>): Promise<Content | undefined> {
+  async find({ repository, kind, reference }: Omit<ContentRequest, 'registry'>): Promise<PushedContent | undefined> {
     if (kind === 'blobs')
       return this.hasBlob(reference) ? { file: blobFile(this.blobs, reference), digest: reference } : undefined;
     if (!isDigest(reference) && !isTag(reference)) return undefined;
     const text = await readFile(this.#file(repository, reference), 'utf8').catch(() => undefined);
     if (text === undefined) return undefined;
-    const { digest, mediaType } = JSON.parse(text) as Omit<Content, 'file'>;
-    return { file: blobFile(this.blobs, digest), digest, mediaType };
+    const stored = JSON.parse(text) as Omit<PushedContent, 'file'>;
+    return { ...stored, file: blobFile(this.blobs, stored.digest) };
+  }
+
+  /** Returns a text that changes with each push of a tag, or undefined if the tag is absent. */
+  async latestPush(repository: string, tag: string): Promise<string | undefined> {
+    const content = await this.find({ repository, kind: 'manifests', reference: tag });
+    return content?.pushId ?? content?.digest;
   }
 
   /** Stores a manifest whose parts have all been pushed. Returns its digest. */
@@ -59,7 +76,7 @@ export class PushedImages {
     await mkdir(this.#file(repository), { recursive: true });
     const mediaType = /^application\/vnd\.[\w.+-]+/.exec(contentType ?? '')?.[0] ?? mediaTypeOf(manifest);
     for (const name of new Set([digest, reference]))
-      await replaceFile(this.#file(repository, name), JSON.stringify({ digest, mediaType }));
+      await replaceFile(this.#file(repository, name), JSON.stringify({ digest, mediaType, pushId: randomUUID() }));
     return digest;
   }
 

@@ -17,7 +17,7 @@ import {
   type OpenedSource,
   type OpenOptions,
 } from './image-source.ts';
-import { fullImageName, isPulledImage, nameAnnotation } from '../oci/layout-index.ts';
+import { fullImageName, isPulledImage, nameAnnotation, registryDigestOf } from '../oci/layout-index.ts';
 import { configType, layerType } from '../oci/oci-layout.ts';
 import {
   childrenOf,
@@ -45,6 +45,8 @@ export interface StagedImage {
   readonly indexes: readonly Descriptor[];
   /** Whether the build engine has pulled it from the registry in its name. */
   readonly isPulled?: boolean;
+  /** For an image of a snapshot: what its registry had when it first came into a cluster. */
+  readonly registryDigest?: string | undefined;
 }
 
 export interface ReadOptions extends OpenOptions {
@@ -206,7 +208,9 @@ class SourceReader {
       if (given !== undefined && (await this.#hasBetterPlatform(row, rows))) continue;
       const names = given === undefined ? [] : [this.#fullName(given)];
       const image = await this.#ofDescriptor(row, names[0] ?? this.#source, []);
-      images.push(...this.#named(isPulledImage(row) ? { ...image, isPulled: true } : image, names));
+      images.push(
+        ...this.#named({ ...image, isPulled: isPulledImage(row), registryDigest: registryDigestOf(row) }, names),
+      );
     }
     return images;
   }

@@ -13,6 +13,7 @@ import { NodeRuntime, type RuntimeAddress } from '../../images/node-images/node-
 import { dockerArchive, namedRow, ociArchive } from '../../images/oci/image-archives.ts';
 import { digestName, digestOfName, imageName, layoutImages, type LayoutImage } from '../../images/oci/layout-index.ts';
 import { OciLayout } from '../../images/oci/oci-layout.ts';
+import { digestAtLoad } from '../../images/outbound/registry-digest.ts';
 import { BuildCollector } from '../../images/retention/build-collector.ts';
 import type { ImageUser } from '../../images/retention/image-users.ts';
 import { allImages, clusterBlobStores, type ImagePlaces } from '../../images/store/cluster-images.ts';
@@ -20,6 +21,7 @@ import { imagesToSave } from '../../snapshot/node-images.ts';
 import { pathExists } from '../../state/stored-file.ts';
 import type { ImageInventory } from '../image-inventory.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
+import { nodeRegistryAccess } from './node-registry.ts';
 
 /** In a container, containerd's root is a volume. Hard links to its blobs must be on that volume too. */
 const directory = '/var/lib/containerd/coxswain';
@@ -71,6 +73,7 @@ export class LocalImages implements SavedNodeImages {
       nodes: [{ ...this.#address, exec: (command, options) => runCommand('env', command, options) }],
       run: (command) => mustRun('env', command),
       listUsers,
+      registryDigest: (name) => digestAtLoad(name, nodeRegistryAccess()),
       env: process.env,
     });
   }
