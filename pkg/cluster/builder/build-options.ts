@@ -5,8 +5,8 @@ import { isIP } from 'node:net';
 import path from 'node:path';
 import { attempt, errorMessage, isNotFound } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { nanoScale, parseQuantity } from '../../base/quantity.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
+import { cacheLimit } from '../config/cache-limits.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
 import type { BuildRequest, DirectoryContext, NamedContext } from './build-request.ts';
 import { DockerignoreRules, literalPattern, parseDockerignore } from './dockerignore.ts';
@@ -37,8 +37,6 @@ export interface BuildEnvironment {
   readonly readInput: () => Promise<string>;
 }
 
-const cacheSizeVariable = 'COXSWAIN_BUILD_CACHE_SIZE';
-const defaultCacheSize = '10Gi';
 /** The limit of Docker. */
 const secretBytesMax = 500 * 1024;
 const isRemote = (source: string): boolean => /^(\w[\w+-]*:\/\/|git@)/.test(source);
@@ -101,12 +99,7 @@ function extraHostOf(text: string): string {
 
 /** Returns the limit of the build cache. Throws OptionError if the variable is invalid. */
 export function buildCacheLimit(env: Environment): number {
-  const text = env[cacheSizeVariable] || defaultCacheSize;
-  const bytes = attempt(() => Number(parseQuantity(text).nano / nanoScale)) ?? -1;
-  if (bytes < 0) {
-    throw new OptionError(`${cacheSizeVariable}: must be a size such as ${defaultCacheSize}, not "${text}"`);
-  }
-  return bytes;
+  return cacheLimit('COXSWAIN_BUILD_CACHE_SIZE', env);
 }
 
 async function readNamedFile(what: string, file: string): Promise<Buffer> {

@@ -10,7 +10,6 @@ import { notRunningError } from '../../contracts/cluster-error.ts';
 import type { ClusterNode } from '../../contracts/node.ts';
 import { openPortsThrough } from '../../forwarding/forward-listen.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
-import { cacheDirectory } from '../../host/host-user.ts';
 import { readValue } from '../../host/proc.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { hostPidOfNode, nodePids } from '../../host/sandbox-process.ts';
@@ -18,7 +17,7 @@ import { Toolbox } from '../../host/toolbox.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { resolveTag } from '../../images/outbound/registry-digest.ts';
 import { LayerCache } from '../../images/registry/layer-cache.ts';
-import { cacheOf, sandboxOf, userCacheFiles } from '../../state/layout.ts';
+import { cacheOf, sandboxOf } from '../../state/layout.ts';
 import { BuildCache, cacheParts, formerEngineParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
@@ -128,7 +127,7 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
     network: config.network,
     openPort: (address, port) => openPortBeside(stateDirectory, daemons.pid, address, port),
     frontend,
-    layers: new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(setup.env)), setup.logger),
+    layers: LayerCache.ofUser(setup.env, setup.logger),
     resolveHiddenTag: async (name, login) =>
       transfer.hidesRegistry(name) ? resolveTag(name, { ...registries, login }, resolveMsMax) : undefined,
   });

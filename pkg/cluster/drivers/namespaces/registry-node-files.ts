@@ -3,6 +3,7 @@ import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { allRanges } from '../../config/address-ranges.ts';
+import { cacheLimit } from '../../config/cache-limits.ts';
 import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../contracts/topology.ts';
 import { removeEmpty } from '../../host/removal.ts';
 import { uplinkNetwork } from './uplink-firewall.ts';
@@ -31,12 +32,13 @@ const caFile = 'ssl/certs/coxswain-host.pem';
 const hostsDirectory = 'containerd/certs.d';
 const generated = '# Coxswain writes this file each time the node starts.\n';
 
-/** Throws ClusterError for settings that nodes cannot honor, before anything has changed. */
+/** Throws for settings that nodes cannot honor, before anything has changed. */
 export async function checkNetworkSettings(
   network: NetworkSettings,
   runtime: RegistryConfig['runtime'],
 ): Promise<void> {
   network.mirrors.forEach(mirrorApi);
+  cacheLimit('COXSWAIN_LAYER_CACHE_SIZE', process.env);
   if (network.caFiles.length > 0) await hostCaBundle({}, network.caFiles);
   if (pullsFromOutside(network)) proxyVariables(process.env, { noProxy: [] });
   if (

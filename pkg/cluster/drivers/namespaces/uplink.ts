@@ -12,7 +12,7 @@ import { serveUntil } from '../../host/serve-until.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { hostCredentials } from '../../images/outbound/host-credentials.ts';
 import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
-import { cacheDirectory, invokingUser, type Environment } from '../../host/host-user.ts';
+import { invokingUser, type Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/outbound/hosts-files.ts';
 import { LayerCache } from '../../images/registry/layer-cache.ts';
 import { isDigest } from '../../images/oci/oci.ts';
@@ -29,7 +29,7 @@ import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from 
 import { keyHeader, NodeImages, redirectToNextHost } from '../../images/registry/layout-registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
-import { nodeDirectory, userCacheFiles } from '../../state/layout.ts';
+import { nodeDirectory } from '../../state/layout.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
 import type { ContainerLookup } from '../../images/outbound/registry-requests.ts';
 
@@ -63,7 +63,7 @@ class UplinkRoutes {
       isReachable,
     });
     this.#proxy = new UplinkProxy({ ...options, network: config.network, ca });
-    this.#cache = new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(env)), logger);
+    this.#cache = LayerCache.ofUser(env, logger);
   }
 
   #mayUseProxy({ headers }: IncomingMessage): boolean {

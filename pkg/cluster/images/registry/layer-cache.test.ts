@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '../../../base/log.ts';
@@ -14,6 +14,7 @@ beforeEach(() => {
   directory = temporaryDirectory('layer-cache-');
   cache = new LayerCache(
     path.join(directory, 'cache'),
+    2 ** 20,
     Object.assign(Object.create(silentLogger) as typeof silentLogger, { warn }),
   );
 });
@@ -78,4 +79,27 @@ test('a layer that a node already had is shared for a second image of the same r
     layer.bytes,
     undefined,
   ]);
+});
+
+test('the least recently used blobs leave a full cache, under all of their repositories', async () => {
+  const [first, second, third] = [sampleLayer({ a: '1' }), sampleLayer({ a: '2' }), sampleLayer({ a: '3' })];
+  const blobs = path.join(directory, 'cache/r.test/blobs');
+  cache = new LayerCache(path.join(directory, 'cache'), first.bytes.length * 2.5, silentLogger);
+  await pull('a', 'r.test/app', first);
+  await pull('a', 'r.test/app', second);
+  utimesSync(blobFile(blobs, first.digest), 1, 1);
+  utimesSync(blobFile(blobs, second.digest), 2, 2);
+  expect(await fetchLayer('b', 'r.test/app', first)).toEqual(first.bytes);
+  await pull('a', 'r.test/other', third);
+  while (isCached('r.test/app', second)) await delay(10);
+  await cache.trim();
+  expect(readdirSync(blobs).sort()).toEqual([first, third].map(({ digest }) => blobFile('', digest)).sort());
+});
+
+test('a blob that exceeds the limit is not copied', async () => {
+  cache = new LayerCache(path.join(directory, 'cache'), layer.bytes.length - 1, silentLogger);
+  await fetchLayer('a', 'r.test/app', layer);
+  store('a', layer);
+  expect(await fetchLayer('b', 'r.test/app', layer)).toBeUndefined();
+  expect(existsSync(path.join(directory, 'cache'))).toBe(false);
 });

@@ -1,12 +1,16 @@
 import { constants, existsSync } from 'node:fs';
-import { link, mkdir, open, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { link, mkdir, open, readdir, readFile, rm, stat, utimes } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorMessage, ignoreErrno } from '../../../base/errors.ts';
+import { errorMessage, ifMissing, ignoreErrno } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
+import { cacheLimit } from '../../config/cache-limits.ts';
+import { cacheDirectory, type Environment } from '../../host/host-user.ts';
+import { userCacheFiles } from '../../state/layout.ts';
 import { writeBlob } from '../oci/blob-writer.ts';
 import { blobFile, childrenOf, hasDigest, manifestBytesMax, parseOciManifest } from '../oci/oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';
+import { trimLayers } from './trim-layers.ts';
 
 type Blob = ContentRequest & { readonly registry: string };
 
@@ -50,11 +54,44 @@ async function downloadedBytes(store: string, digest: string): Promise<number | 
  */
 export class LayerCache {
   readonly #directory: string;
+  readonly #bytesMax: number;
   readonly #logger: Logger;
   readonly #downloads = new Map<string, Download>();
-  constructor(directory: string, logger: Logger) {
+  #trimming: Promise<void> = Promise.resolve();
+  #isTrimQueued = false;
+  constructor(directory: string, bytesMax: number, logger: Logger) {
     this.#directory = directory;
+    this.#bytesMax = bytesMax;
     this.#logger = logger;
+  }
+
+  /** Returns the cache that all clusters of a user share. */
+  static ofUser(env: Environment, logger: Logger): LayerCache {
+    const directory = userCacheFiles.layers.pathIn(cacheDirectory(env));
+    return new LayerCache(directory, cacheLimit('COXSWAIN_LAYER_CACHE_SIZE', env), logger);
+  }
+
+  /** Resolves when the cache is within its limit. Never rejects. */
+  trim(): Promise<void> {
+    if (this.#isTrimQueued) return this.#trimming;
+    this.#isTrimQueued = true;
+    this.#trimming = this.#trimming.then(async () => {
+      this.#isTrimQueued = false;
+      await trimLayers(this.#directory, this.#bytesMax).catch((err: unknown) => {
+        this.#logger.warn({ cause: errorMessage(err) }, 'cannot trim the layer cache');
+      });
+    });
+    return this.#trimming;
+  }
+
+  /** Returns a blob unless it is absent or damaged, and notes its use. containerd would not try another source. */
+  async find(blob: Blob): Promise<Content | undefined> {
+    const file = this.#file(blob);
+    const now = new Date();
+    // A read-only cache can still be used.
+    await utimes(file, now, now).catch(() => undefined);
+    const isIntact = await hasDigest(file, blob.reference).catch(ifMissing(false));
+    return isIntact ? { file, digest: blob.reference } : undefined;
   }
 
   #blobs({ registry }: Blob): string {
@@ -76,20 +113,14 @@ export class LayerCache {
     for (const [key, download] of this.#downloads)
       if (key.startsWith(`${file} `) && download.store !== store && !existsSync(file))
         await this.#await(download, blob);
-    // The user's cache can be damaged, and containerd would not try another source.
-    if (existsSync(file) && !(await hasDigest(file, blob.reference))) await rm(file, { force: true });
-    if (!existsSync(file)) {
+    const content = await this.find(blob);
+    if (content === undefined) {
+      await rm(file, { force: true }).catch(ignoreErrno('EROFS'));
       this.#watch(blob, store, true);
-      return undefined;
+    } else if (blob.kind === 'manifests') {
+      await this.#adoptChildren(blob, store);
     }
-    if (blob.kind === 'manifests') await this.#adoptChildren(blob, store);
-    return { file, digest: blob.reference };
-  }
-
-  /** Returns a blob that a node has pulled, for a client whose own downloads the cache does not collect. */
-  async find(blob: Blob): Promise<Content | undefined> {
-    const file = this.#file(blob);
-    return existsSync(file) && (await hasDigest(file, blob.reference)) ? { file, digest: blob.reference } : undefined;
+    return content;
   }
 
   async #await({ store, done }: Download, { reference }: Blob): Promise<void> {
@@ -130,6 +161,8 @@ export class LayerCache {
       const now = await downloadedBytes(store, digest);
       if (now !== bytes) [bytes, changedMs] = [now, performance.now()];
     }
+    // It would only displace all other blobs.
+    if ((await stat(onNode)).size > this.#bytesMax) return;
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     // A copy and not a link, and always verified: a privileged pod can write to its node's store.
     if (isRequested) {
@@ -140,6 +173,7 @@ export class LayerCache {
     await mkdir(path.dirname(this.#file(blob)), { recursive: true });
     await link(content, this.#file(blob)).catch(ignoreErrno('EEXIST'));
     if (blob.kind === 'manifests') await this.#adoptChildren(blob, store);
+    void this.trim();
   }
 
   /**
