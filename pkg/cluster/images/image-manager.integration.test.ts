@@ -147,6 +147,17 @@ test('invalid sources are rejected with the reason, and change nothing', async (
       l: tarOf({ id: 'other' }),
       'manifest.json': '[{"Config":"c","RepoTags":["a:1"],"Layers":["l"]}]',
     }),
+    'exceeded max depth': tarOf({ 'manifest.json': `[{"RepoTags":${'['.repeat(1e6)}${']'.repeat(1e6)}}]` }),
+    'xxx...': saved({ Config: 'c', RepoTags: [`Upper${'x'.repeat(1e6)}`] }),
+    'more than 1000 images': saved({ Config: 'c', RepoTags: Array.from({ length: 1001 }, (_, tag) => `a:${tag}`) }),
+    'more than 500 layers': saved({ Config: 'c', Layers: Array<string>(501).fill('l'), RepoTags: ['a:1'] }),
+    'an invalid manifest or index': tarOf({
+      'index.json': JSON.stringify({ manifests: [{ digest: image.manifest.digest, mediaType: { toString: 1 } }] }),
+    }),
+    'does not state its platform': tarOf({
+      c: '{"os":{"toString":1},"architecture":"amd64"}',
+      'manifest.json': '[{"Config":"c","RepoTags":["a:1"]}]',
+    }),
     'is for windows/amd64': tarOf({
       c: '{"os":"windows","architecture":"amd64"}',
       'manifest.json': '[{"Config":"c","RepoTags":["a:1"]}]',

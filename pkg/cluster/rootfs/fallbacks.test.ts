@@ -55,7 +55,7 @@ test.each<[string, Change]>([
   ['busybox:1.28 has a newer nslookup', { added: [gccBusybox] }],
   ['startup snapshot', { removed: [snapshot] }],
   ['code cache could not be written: etcd', { removed: [codeCache] }],
-  ['replaces that of Debian bullseye', { added: ['debs/bullseye/.gone'], removed: ['debs/bullseye/.complete'] }],
+  ['lack the nginx of Debian bullseye', { added: ['debs/bullseye/.gone'], removed: ['debs/bullseye/.complete'] }],
 ])('a warning says "%s"', (text, change) => {
   expect(fallbacksAfter(change)).toEqual([expect.stringContaining(text)]);
 });

@@ -70,7 +70,7 @@ export async function fetchImagePackages(
   };
   await finishAll([
     ...optionalSuites.map((suite) =>
-      fetchOlderSuite(suite).catch(warn(`a newer nginx replaces that of Debian ${suite} in the built-in images`)),
+      fetchOlderSuite(suite).catch(warn(`the built-in images lack the nginx of Debian ${suite}`)),
     ),
     fetchBusybox().catch(warn("the built-in images have Debian's busybox, which has fewer commands")),
   ]);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { isJsonObject, parseJsonObject } from '../../../base/json.ts';
+import { isJsonObject, objectOrEmpty, parseJsonObject } from '../../../base/json.ts';
 
 export interface Descriptor {
   readonly mediaType?: string;
@@ -53,15 +53,25 @@ export function blobFile(directory: string, digest: string): string {
   return path.join(directory, path.basename(digest.replace(/^sha256:/, '')));
 }
 
-/** Returns undefined unless the text is a manifest or an index whose descriptors all have a SHA-256 digest. */
+const isOptionalText = (value: unknown): boolean => typeof (value ?? '') === 'string';
+
+function isDescriptor(value: unknown): boolean {
+  if (!isJsonObject(value)) return false;
+  const { digest, size, mediaType, platform, annotations } = value;
+  const { os, architecture, variant } = objectOrEmpty(platform);
+  const texts = [mediaType, os, architecture, variant, ...Object.values(objectOrEmpty(annotations))];
+  return isDigest(digest) && typeof (size ?? 0) === 'number' && texts.every(isOptionalText);
+}
+
+/** Returns undefined unless the text is a manifest or an index whose descriptors are valid, with SHA-256 digests. */
 export function parseOciManifest(text: string): OciManifest | undefined {
   const parsed = parseJsonObject(text);
   if (parsed === undefined) return undefined;
   // BuildKit writes null for an image without layers.
   const value: typeof parsed = parsed['layers'] === null ? { ...parsed, layers: [] } : parsed;
-  const { manifests, config, layers = [] } = value;
+  const { manifests, config, layers = [], mediaType } = value;
   const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);
-  const isValid = Array.isArray(parts) && parts.every((part) => isJsonObject(part) && isDigest(part['digest']));
+  const isValid = Array.isArray(parts) && parts.every(isDescriptor) && isOptionalText(mediaType);
   return isValid ? (value as OciManifest) : undefined;
 }
 

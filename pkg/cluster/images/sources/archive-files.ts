@@ -23,6 +23,9 @@ export type SourceFiles = (name: string) => SourceFile | undefined;
 const entriesMax = 100_000;
 const paxBytesMax = 64 * 1024;
 const chunkBytes = 2 ** 20;
+/** Small files of a stream wait in memory, because staging syncs each, and the archive may turn out to be no image. */
+const smallFileBytesMax = 2 ** 20;
+const heldBytesMax = 128 * 2 ** 20;
 
 export const memberName = (name: string): string => path.posix.normalize(`/${name}`).slice(1);
 
@@ -53,9 +56,9 @@ class Members {
 }
 
 async function readAt(handle: FileHandle, position: number, length: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, position);
-  if (bytesRead < length) throw new TarError('it is truncated');
-  return buffer;
+  const bytes = Buffer.alloc(length);
+  if ((await handle.read(bytes, 0, length, position)).bytesRead < length) throw new TarError('it is truncated');
+  return bytes;
 }
 
 async function listMembers(handle: FileHandle, file: string): Promise<SourceFiles> {
@@ -107,7 +110,7 @@ function digestInName(name: string): string | undefined {
 }
 
 /**
- * Stages the files of an archive that can only be read in order, except those whose names show that the cluster has
+ * Keeps the files of an archive that can only be read in order, except those whose names show that the cluster has
  * them. Docker before version 25 does not name layers by their digests, so those of `skippedSizes` are left out too.
  */
 export async function readArchive(
@@ -119,6 +122,14 @@ export async function readArchive(
   const writes: Promise<unknown>[] = [];
   let lastEntry: ReadEntry | undefined;
   let hasFailed = false;
+  let entryCount = 0;
+  let heldBytes = 0;
+  const keep = async (entry: ReadEntry): Promise<SourceFile> => {
+    if (entry.size > smallFileBytesMax || heldBytes > heldBytesMax) return staging.write(entry);
+    heldBytes += entry.size;
+    const content = await entry.concat();
+    return { size: content.length, open: () => Readable.from([content]) };
+  };
   const withoutReading = ({ path: name, size }: ReadEntry): SourceFile | undefined => {
     if (name.endsWith('/layer.tar') && skippedSizes.has(size)) return { size };
     const digest = digestInName(name);
@@ -127,13 +138,14 @@ export async function readArchive(
   await new Promise<void>((resolve, reject) => {
     const onReadEntry = (entry: ReadEntry): void => {
       lastEntry = entry;
+      if (++entryCount > entriesMax) reject(new TarError(`it has more than ${entriesMax} entries`));
       const { path: name, type, linkpath = '' } = entry;
       if (type === 'SymbolicLink') members.addLink(name, linkpath, 'symbolic');
       if (type === 'Link') members.addLink(name, linkpath, 'hard');
       if (hasFailed || !type.endsWith('File')) return void entry.resume();
       const unread = withoutReading(entry);
       if (unread === undefined) {
-        const write = staging.write(entry).then((blob) => members.addFile(name, blob));
+        const write = keep(entry).then((file) => members.addFile(name, file));
         write.catch(reject);
         writes.push(write);
       } else {

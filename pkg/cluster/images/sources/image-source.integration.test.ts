@@ -10,12 +10,14 @@ import { Staging } from './staging.ts';
 jest.mock('../oci/blob-writer.ts');
 const directory = temporaryDirectory('image-source-');
 
-const archive = tarOf({ a: 'small', b: Buffer.alloc(300_000, 'b') });
+// Smaller files are not written at once.
+const size = 2 ** 21;
+const archive = tarOf({ a: Buffer.alloc(size, 'a'), b: Buffer.alloc(size, 'b') });
 
 test.each([
-  ['is truncated', archive.subarray(0, 200_000)],
-  ['is compressed and truncated', gzipSync(archive.subarray(0, 200_000))],
-  ['has a bad header', Buffer.concat([archive.subarray(0, 1024), Buffer.alloc(1024, 'x')])],
+  ['is truncated', archive.subarray(0, size + 200_000)],
+  ['is compressed and truncated', gzipSync(archive.subarray(0, size + 200_000))],
+  ['has a bad header', Buffer.concat([archive.subarray(0, size + 512), Buffer.alloc(1024, 'x')])],
 ])('no write is left running when an archive %s', async (_, bytes) => {
   let running = 0;
   jest.mocked(writeBlob).mockImplementation((...args) => {

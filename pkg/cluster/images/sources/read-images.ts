@@ -1,8 +1,9 @@
 import { createReadStream } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
+import { parseJson } from '../../../api/decode/json-text.ts';
+import { errorMessage } from '../../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../../base/json.ts';
 import type { SourceFile, SourceFiles } from './archive-files.ts';
 import { diffIdsOfConfig } from '../oci/blob-stores.ts';
@@ -59,6 +60,16 @@ type ImageConfig = JsonObject & { readonly architecture: string };
 /** A runtime keeps only images that have a name. Pods use such an image by its ID. */
 const namelessRepository = 'docker.io/library/imported';
 
+const namesMax = 1000;
+/** overlayfs stacks no more. */
+const layersMax = 500;
+
+/** Quotes a value of a source for a message. */
+function excerpt(value: unknown): string {
+  const json = JSON.stringify(value ?? null);
+  return json.length > 300 ? `${json.slice(0, 300)}...` : json;
+}
+
 /** A layer was left out because of its size, but it was another layer of the same size. */
 class SkippedLayerError extends Error {}
 
@@ -104,34 +115,46 @@ class SourceReader {
 
   #fullName(name: unknown): string {
     const full = typeof name === 'string' ? fullImageName(name) : undefined;
-    if (full === undefined) throw sourceError(`${this.#source} has an invalid image name: ${JSON.stringify(name)}`);
+    if (full === undefined) throw sourceError(`${this.#source} has an invalid image name: ${excerpt(name)}`);
     return full;
   }
 
   #member(name: unknown): SourceFile {
     const file = typeof name === 'string' ? this.#files(name) : undefined;
-    if (file === undefined) throw sourceError(`${this.#source} is incomplete: ${JSON.stringify(name)} is missing`);
+    if (file === undefined) throw sourceError(`${this.#source} is incomplete: ${excerpt(name)} is missing`);
     return file;
   }
 
+  /** Returns valid JSON that later steps can walk and print without exhausting the stack. */
   async #text(file: SourceFile): Promise<string> {
     if (file.size > manifestBytesMax) throw sourceError(`${this.#source} has a manifest that is larger than 4 MiB`);
-    if (file.open !== undefined) return text(file.open());
-    return readFile(this.#options.staging.fileOf((await this.#store(file)).digest), 'utf8');
+    const content = await text(
+      file.open?.() ?? createReadStream(this.#options.staging.fileOf((await this.#store(file)).digest)),
+    );
+    try {
+      parseJson(content);
+    } catch (cause) {
+      throw sourceError(
+        `${this.#source} has a manifest or a configuration that is not JSON: ${errorMessage(cause)}`,
+        cause,
+      );
+    }
+    return content;
   }
 
   async #json(file: SourceFile): Promise<unknown> {
-    const content = await this.#text(file);
-    try {
-      return JSON.parse(content);
-    } catch (cause) {
-      throw sourceError(`${this.#source} has a manifest or a configuration that is not JSON`, cause);
-    }
+    return JSON.parse(await this.#text(file));
+  }
+
+  #requireAtMost(count: number, limit: number, what: string): void {
+    if (count > limit) throw sourceError(`${this.#source} has more than ${limit} ${what}`);
   }
 
   async #manifest(file: SourceFile): Promise<OciManifest> {
     const manifest = parseOciManifest(await this.#text(file));
     if (manifest === undefined) throw sourceError(`${this.#source} has an invalid manifest or index`);
+    this.#requireAtMost(manifest.manifests?.length ?? 0, namesMax, 'images');
+    this.#requireAtMost(manifest.layers?.length ?? 0, layersMax, 'layers in one image');
     return manifest;
   }
 
@@ -161,8 +184,9 @@ class SourceReader {
   async #config(file: SourceFile, name: string): Promise<ImageConfig> {
     const config = await this.#json(file);
     const { architecture, os = 'linux' } = isJsonObject(config) ? config : ({} as JsonObject);
-    if (typeof architecture !== 'string' || os !== 'linux')
-      throw sourceError(`${name} is for ${String(os)}/${String(architecture)}, and the nodes run Linux`);
+    if (typeof architecture !== 'string' || typeof os !== 'string')
+      throw sourceError(`the configuration of ${name} does not state its platform`);
+    if (os !== 'linux') throw sourceError(`${name} is for ${os}/${architecture}, and the nodes run Linux`);
     return { ...(config as JsonObject), architecture };
   }
 
@@ -249,9 +273,15 @@ class SourceReader {
     if (!Array.isArray(rows) || rows.length === 0 || !rows.every(isJsonObject))
       throw sourceError(`manifest.json of ${this.#source} lists no image`);
     const images: StagedImage[] = [];
+    this.#requireAtMost(
+      rows.reduce((sum, row) => sum + Math.max(listOf(row['RepoTags']).length, 1), 0),
+      namesMax,
+      'images',
+    );
     for (const { Config: config, Layers: layers, RepoTags: tags } of rows) {
-      const names = (Array.isArray(tags) ? tags : []).map((tag) => this.#fullName(tag));
-      const files = (Array.isArray(layers) ? layers : []).map((layer) => this.#member(layer));
+      this.#requireAtMost(listOf(layers).length, layersMax, 'layers in one image');
+      const names = listOf(tags).map((tag) => this.#fullName(tag));
+      const files = listOf(layers).map((layer) => this.#member(layer));
       images.push(...this.#named(await this.#assemble(this.#member(config), files, names[0] ?? this.#source), names));
     }
     return images;
@@ -297,6 +327,7 @@ class SourceReader {
   }
 }
 
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 const blobName = ({ digest }: Descriptor): string => `blobs/${digest.replace(':', '/')}`;
 
 /** The OCI annotation often holds only a tag, so it counts only when the source has no better name. */
