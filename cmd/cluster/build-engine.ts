@@ -6,6 +6,7 @@ import { runEngineService } from '../../pkg/cluster/builder/engine/engine-servic
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import { ownInstallation } from '../../pkg/cluster/host/package-directory.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { TiltCluster } from '../../pkg/cluster/named/tilt-cluster.ts';
 
 /** Runs the service that keeps the build engine of a cluster. It loads images as `coxswain load` does. */
 export function serveBuildEngine(stateDirectory: string): Promise<void> {
@@ -14,6 +15,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
     const print = (text: string): void => logger.info({}, text.trim());
     const host = { ...ownInstallation(), env: process.env, progress: new Progress(print), print, signal };
     const cluster = new LocalCluster(stateDirectory, { ...host, backendOf: openBackend }, { driver: 'namespaces' });
+    const tilt = new TiltCluster(stateDirectory, process.env);
     return runEngineService(
       {
         ...host,
@@ -21,6 +23,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         logger,
         nodes: async () => (await cluster.status()).nodes,
         pruneAdvice: () => clusterPruneAdvice(stateDirectory),
+        isClusterOfClients: (socket) => tilt.isThisCluster(socket),
         load: (layout) => cluster.load([layout]),
       },
       signal,

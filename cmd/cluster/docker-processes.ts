@@ -5,7 +5,7 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { BuildCache } from '../../pkg/cluster/builder/build-cache.ts';
-import { withServiceSocket } from '../../pkg/cluster/builder/engine-client.ts';
+import { connectToService } from '../../pkg/cluster/builder/engine-client.ts';
 import { forwardBuildEngine, serveBuildRelay } from '../../pkg/cluster/drivers/docker/build-relay.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { openCommand } from '../../pkg/cluster/drivers/docker/container-exec.ts';
@@ -16,6 +16,7 @@ import { isControlPlane } from '../../pkg/cluster/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
 import { logRotation } from '../../pkg/cluster/host/own-log.ts';
+import { TiltCluster } from '../../pkg/cluster/named/tilt-cluster.ts';
 import { forwarderFiles } from '../../pkg/cluster/state/layout.ts';
 import { isInContainer } from '../../pkg/cluster/host/user-namespace.ts';
 
@@ -33,7 +34,7 @@ export async function relay(ports: readonly string[]): Promise<void> {
 /** Runs in a cluster's container, started by `forward`, and connects the host to the build engine. */
 export async function relayBuilds(stateDirectory: string): Promise<void> {
   const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
-  await serveBuildRelay(link, (use) => withServiceSocket(new BuildCache(stateDirectory), use));
+  await serveBuildRelay(link, (hasOwnContext) => connectToService(new BuildCache(stateDirectory), hasOwnContext));
   process.exit(0);
 }
 
@@ -53,6 +54,7 @@ export function forward(stateDirectory: string): Promise<void> {
     const ports = (await container.inspect()).Config.Labels[loopbackLabel]?.match(/\d+/g) ?? [];
     const startRelay = (): Promise<Duplex> =>
       cluster?.open('relay-to-nodes') ?? openCommand(container, ['coxswain', 'cluster', 'relay']);
+    const tilt = new TiltCluster(stateDirectory, process.env);
     await Promise.all([
       forwarder.run(
         startRelay,
@@ -64,7 +66,12 @@ export function forward(stateDirectory: string): Promise<void> {
       logRotation(forwarderFiles.log.pathIn(stateDirectory), new SystemClock(), logger).run(signal),
       cluster && serveLoopback(() => cluster.open('cluster', 'relay', ...ports), ports.map(Number), signal),
       cluster &&
-        forwardBuildEngine(stateDirectory, () => cluster.openBuildRelay(), signal).catch((err: unknown) => {
+        forwardBuildEngine(
+          stateDirectory,
+          () => cluster.openBuildRelay(),
+          (socket) => tilt.isThisCluster(socket),
+          signal,
+        ).catch((err: unknown) => {
           logger.warn({ cause: errorMessage(err) }, 'cannot open the socket for docker-env');
         }),
     ]);

@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
+import { connect, type Socket } from 'node:net';
 import path from 'node:path';
 import { json, text } from 'node:stream/consumers';
 import { errorCode, errorMessage, ignoreErrno } from '../../base/errors.ts';
@@ -28,6 +29,8 @@ export const serviceRoutes = {
   lease: '/coxswain/lease',
   /** Stops the engine, or responds with 409 if it is in use. */
   stop: '/coxswain/stop',
+  /** Says that the client of this connection has the cluster's context. The response has only headers. */
+  ownContext: '/coxswain/own-context',
 } as const;
 
 /** In the response to a lease: the directory of the engine's store, percent-encoded. */
@@ -36,8 +39,22 @@ export const storeHeader = 'coxswain-store';
 const startMsMax = 60_000;
 const silentMsMax = 3_000;
 
-export function withServiceSocket<T>(cache: BuildCache, work: (socketPath: string) => Promise<T>): Promise<T> {
+function withServiceSocket<T>(cache: BuildCache, work: (socketPath: string) => Promise<T>): Promise<T> {
   return withShortPath(cache.pathOf(cacheParts.sockets), (sockets) => work(path.join(sockets, builderSockets.service)));
+}
+
+/** Opens a connection for a client on the host of the docker driver, which the service cannot see. */
+export function connectToService(cache: BuildCache, hasOwnContext: boolean): Promise<Socket> {
+  return withServiceSocket(cache, async (socketPath) => {
+    const socket = connect(socketPath);
+    await once(socket, 'connect');
+    if (hasOwnContext) {
+      socket.write(`POST ${serviceRoutes.ownContext} HTTP/1.1\r\nhost: service\r\ncontent-length: 0\r\n\r\n`);
+      await once(socket, 'readable');
+      socket.read();
+    }
+    return socket;
+  });
 }
 
 function startError(cache: BuildCache, reason: string): ClusterError {

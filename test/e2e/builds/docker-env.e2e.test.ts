@@ -108,6 +108,13 @@ RUN awk '/gateway|host.docker.internal/ { print $1 }' /etc/hosts | uniq -c | gre
     });
   });
 
+  test("the push of Tilt's tag is skipped only for this cluster's context", async () => {
+    const push = 'docker push registry.invalid/app:tilt-0123456789abcdef';
+    await expect(shell(push)).rejects.toThrow();
+    expect(await shell(`docker tag app:dev registry.invalid/app:tilt-0123456789abcdef; ${push}`)).toContain('skips');
+    await expect(shell(`KUBECONFIG=other ${push}`)).rejects.toThrow(/offline/);
+  });
+
   testWith(installed('tilt'))('an unchanged Tiltfile needs no registry', () => expectTiltToDeploy('by Tilt'));
 
   testWith(installed('ko'), installed('go'))('ko publishes to ko.local', async () => {

@@ -42,6 +42,8 @@ export interface EngineCluster extends BuildTarget {
   readonly load: LoadLayout;
   /** Returns a sentence if `coxswain image prune` would free much space. Never rejects. */
   readonly pruneAdvice: () => Promise<string | undefined>;
+  /** Whether the clients of a socket deploy to this cluster. */
+  readonly isClusterOfClients: (socket: string) => boolean;
   readonly logger: Logger;
 }
 

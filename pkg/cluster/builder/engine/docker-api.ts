@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { readTextResponse } from '../../../base/http/client-response.ts';
 import { parseJsonObject, textOrEmpty } from '../../../base/json.ts';
+import { fullImageName } from '../../images/oci/layout-index.ts';
 import { buildCallHooks } from './build-calls.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { forwardToDockerd, requestUrl, routeName } from './dockerd-requests.ts';
@@ -17,6 +18,9 @@ import { namingAction, serveNamingRequest } from './naming-request.ts';
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
   readonly editDockerfile: (text: string) => string;
+  readonly clusterHas: (fullName: string) => boolean;
+  /** Whether the client's context is that of this cluster. */
+  readonly deploysToCluster: (request: IncomingMessage) => boolean;
   /** Is called after each request that can make the engine's data grow. */
   readonly afterChange: (engine: BuildEngine) => void;
 }
@@ -55,9 +59,11 @@ async function relayRequest(engine: BuildEngine, request: IncomingMessage, respo
  * Tilt cannot tell that an engine belongs to this cluster. Unless that has a local registry, Tilt pushes each build to
  * the registry in the image's name, which is usually Docker Hub, only so that the nodes get it.
  */
-function isPushForNodes(request: IncomingMessage): boolean {
-  const isRemotePush = /^POST \/images\/(?!(localhost|127\.0\.0\.1)[:/]).+\/push$/.test(routeName(request));
-  return isRemotePush && /^tilt-[0-9a-f]{16}$/.test(String(requestUrl(request).searchParams.get('tag')));
+function isPushForNodes(request: IncomingMessage, options: DockerApiOptions): boolean {
+  const [, repository] = /^POST \/images\/(?!(?:localhost|127\.0\.0\.1)[:/])(.+)\/push$/.exec(routeName(request)) ?? [];
+  const tag = String(requestUrl(request).searchParams.get('tag'));
+  const name = repository !== undefined && /^tilt-[0-9a-f]{16}$/.test(tag) && fullImageName(`${repository}:${tag}`);
+  return typeof name === 'string' && options.clusterHas(name) && options.deploysToCluster(request);
 }
 
 export async function serveDockerRequest(
@@ -73,7 +79,7 @@ export async function serveDockerRequest(
   if (route === 'GET /containers/json') {
     return sendJson(response, 200, []);
   }
-  if (isPushForNodes(request)) {
+  if (isPushForNodes(request, options)) {
     return sendJson(response, 200, { stream: 'Coxswain skips this push, because every node has the image.\n' });
   }
   await options.useEngine(async (engine) => {

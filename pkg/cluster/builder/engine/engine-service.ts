@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import path from 'node:path';
 import { finished } from 'node:stream/promises';
 import { SystemClock } from '../../../base/clock.ts';
@@ -14,6 +15,8 @@ import { aborted } from '../../../base/signals.ts';
 import { logRotation } from '../../host/own-log.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { Toolbox } from '../../host/toolbox.ts';
+import { imageName } from '../../images/oci/layout-index.ts';
+import { imagePlaces, userImages } from '../../images/store/cluster-images.ts';
 import { cacheOf, sandboxOf } from '../../state/layout.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import { requireSandbox } from '../build-target.ts';
@@ -35,6 +38,8 @@ class EngineService {
   readonly #cache: BuildCache;
   readonly #engine: OnDemand<BuildEngine>;
   readonly #api: DockerApiOptions;
+  /** The connections for which the host of the docker driver has vouched. */
+  readonly #ownContextClients = new WeakSet<Socket>();
   #server: Server | undefined;
   #leases = 0;
   #lastRequestMs = -Infinity;
@@ -54,6 +59,10 @@ class EngineService {
           }),
         ),
       editDockerfile: (text) => adaptDockerfile(text, { isOffline: setup.config.network.offline }),
+      clusterHas: (name) => userImages(imagePlaces(setup.stateDirectory)).some((row) => imageName(row) === name),
+      deploysToCluster: ({ socket }) =>
+        this.#ownContextClients.has(socket) ||
+        setup.isClusterOfClients(this.#cache.pathOf(cacheParts.sockets, builderSockets.service)),
       afterChange: trim,
     };
   }
@@ -104,6 +113,9 @@ class EngineService {
       await this.#lease(request, response, Number(searchParams.get('cacheBytesMax')));
     } else if (pathname === serviceRoutes.stop) {
       response.writeHead((await this.#engine.stopUnlessUsed()) ? 200 : 409).end();
+    } else if (pathname === serviceRoutes.ownContext) {
+      this.#ownContextClients.add(request.socket);
+      response.writeHead(204).end();
     } else {
       await serveDockerRequest(request, response, this.#api);
     }

@@ -1,6 +1,6 @@
 /** Connects a socket on the host to the build engine in a cluster's container, over one `docker exec`. */
 import { chmod, rm } from 'node:fs/promises';
-import { connect, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { canConnect } from '../../../base/http/can-connect.ts';
@@ -21,13 +21,19 @@ function relaySocket(stateDirectory: string): Promise<string> {
   return usableSocketPath(path.resolve(forwarderFiles.buildSocket.pathIn(stateDirectory)));
 }
 
+/** What the host says about a connection whose client has the cluster's context. */
+const ownContext = 'own-context';
+
 /** Runs in the container. Resolves when the link ends. */
 export function serveBuildRelay(
   link: Duplex,
-  withEngineSocket: (use: (socket: string) => Promise<void>) => Promise<void>,
+  connectToEngine: (hasOwnContext: boolean) => Promise<Duplex>,
 ): Promise<void> {
-  return new Multiplexer(link, (stream) => {
-    withEngineSocket((socket) => splice(connect(socket), stream)).catch(() => stream.destroy());
+  return new Multiplexer(link, (stream, request) => {
+    connectToEngine(request === ownContext).then(
+      (engine) => splice(engine, stream),
+      () => stream.destroy(),
+    );
   }).closed;
 }
 
@@ -35,16 +41,22 @@ export function serveBuildRelay(
 export async function forwardBuildEngine(
   stateDirectory: string,
   startRelay: () => Promise<Duplex>,
+  isClusterOfClients: (socket: string) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
   const socket = await relaySocket(stateDirectory);
   const relay = new RelayClient(startRelay);
-  const server = createServer();
+  const server = createServer({ allowHalfOpen: true }, (client) => {
+    client.on('error', () => undefined);
+    relay
+      .session()
+      .then((session) => splice(client, session.open(isClusterOfClients(socket) ? ownContext : '')))
+      .catch(() => client.destroy());
+  });
   await rm(socket, { force: true });
   await listen(server, { path: socket });
   try {
     await chmod(socket, 0o600);
-    relay.pass(server, () => []);
     await aborted(signal);
   } finally {
     server.close();
