@@ -95,6 +95,7 @@ test('the flags reach Buildx, and those without an effect do not', async () => {
       `--build-context=tools=/.host${project}/docker`,
     ]),
   );
+  await expect(requestOf('-t app --sbom=true .')).rejects.toThrow('--sbom: not supported');
   const harmless = '--load --rm --force-rm --provenance=false --cache-from app -o type=docker --push=false';
   expect(buildxArguments(await requestOf(`-t app ${flags} ${harmless} .`))).toEqual(command);
 });

@@ -27,7 +27,7 @@ const repeated = (name: string, value: string, description: string): FlagRow => 
 /** Scripts pass these to Docker. They make no difference to the image that the cluster gets. */
 const ignoredFlags: readonly FlagRow[] = [
   ...['load', 'rm', 'force-rm', 'compress'].map((name) => ({ name })),
-  ...['builder', 'provenance', 'sbom', 'cache-from'].map((name) => ({ name, value: 'VALUE' })),
+  ...['builder', 'cache-from'].map((name) => ({ name, value: 'VALUE' })),
 ].map((flag) => ({ ...flag, hidden: true, description: 'Has no effect.' }));
 
 const onlyIntoCluster = 'the image goes only into the cluster';
@@ -41,6 +41,11 @@ const rejectedFlags: readonly FlagRow[] = [
   { name: 'allow', value: 'VALUE', description: "RUN steps get neither the host's network nor more privileges" },
   { name: 'no-cache-filter', value: 'VALUE', description: 'use --no-cache, or change a --build-arg of the stage' },
   { name: 'metadata-file', value: 'VALUE', description: "--iidfile writes the image's ID" },
+  ...['provenance', 'sbom'].map((name) => ({
+    name,
+    value: 'VALUE',
+    description: 'the cluster keeps no attestations',
+  })),
   { name: 'squash', description: 'copy the files into a new stage instead' },
 ].map((flag) => ({ ...flag, hidden: true }));
 
@@ -92,7 +97,7 @@ export const imageBuildCommand: CommandRow = {
 /** Throws OptionError for a flag of Docker that cannot work. */
 export function buildFlagsOf(line: CommandLine): BuildFlags {
   // The last is the output that --load stands for.
-  const harmlessValues = [undefined, 'false', 'type=docker'];
+  const harmlessValues = [undefined, 'false', '0', 'disabled=true', 'type=docker'];
   const rejected = rejectedFlags.find(({ name }) => !harmlessValues.includes(line.text(name)));
   if (rejected !== undefined) {
     throw new OptionError(`--${rejected.name}: not supported; ${rejected.description}`);

@@ -52,7 +52,7 @@ async function runSteps(request: BuildRequest, setup: BuildSetup): Promise<void>
   const earlierPulls = validPins(cache.record.baseImages, store, places, network.offline);
   const pins = checksRegistries ? {} : { ...earlierPulls, ...pulledTags(places) };
   const contextKey = await claimContextKey(cache, store, directoryContexts(request), signal);
-  const dockerfile = adaptDockerfile(request.dockerfile, { isOffline: network.offline });
+  const dockerfile = adaptDockerfile(request.dockerfile);
   const output = new BuildOutput();
   const onOutput = (text: string): void => {
     output.read(text);

@@ -4,24 +4,21 @@ import { adaptDockerfile, frontendImage } from './adapt-dockerfile.ts';
 const syntax = `# syntax=${frontendImage}`;
 const marker = '--exclude=coxswain:parents';
 
-const adapt = (text: string, isOffline = false): string => adaptDockerfile(text, { isOffline });
-
 test.each([
   '# syntax=docker/dockerfile:1',
   '#SYNTAX = docker.io/docker/dockerfile:1.7-labs\r',
   '\uFEFF# syntax=mirror.example/docker/dockerfile-upstream@sha256:0',
 ])('%j selects the built-in frontend', (line) => {
-  expect(adapt(`${line}\nFROM a`)).toBe('\nFROM a');
+  expect(adaptDockerfile(`${line}\nFROM a`)).toBe('\nFROM a');
 });
 
 test('the other directives still apply', () => {
-  expect(adapt('# syntax=docker/dockerfile\n# escape=`\nFROM a')).toBe('# escape=`\n\nFROM a');
+  expect(adaptDockerfile('# syntax=docker/dockerfile\n# escape=`\nFROM a')).toBe('# escape=`\n\nFROM a');
 });
 
-test('another frontend gets its file unchanged, unless the cluster is offline', () => {
+test('another frontend gets its file unchanged', () => {
   const text = '# syntax=example.test/frontend\nCOPY --parents a b';
-  expect(adapt(text)).toBe(text);
-  expect(adapt(text, true)).toBe(`${syntax}\nCOPY ${marker}:2\ta\tb`);
+  expect(adaptDockerfile(text)).toBe(text);
 });
 
 test.each([
@@ -34,7 +31,7 @@ test.each([
   ['RUN <<-"A"\n\tA\nCOPY --parents . .', `${syntax}\nRUN <<-"A"\n\tA\nCOPY ${marker}:3\t.\t.`],
   ['RUN --mount=target=/a,z \\\n --mount=Z,target=/b <<A\nA', 'RUN --mount=target=/a \\\n --mount=target=/b <<A\nA'],
 ])('%j becomes %j', (text, adapted) => {
-  expect(adapt(text)).toBe(adapted);
+  expect(adaptDockerfile(text)).toBe(adapted);
 });
 
 test.each([
@@ -46,7 +43,7 @@ test.each([
   ['é/* /o/', '--exclude=** --exclude=!* ["/é","/o/é"]'],
   ['x/./a y/./b .', '--exclude=** --exclude=!a ["x","."]\nONBUILD COPY --exclude=** --exclude=!b ["y","."]'],
 ])('ONBUILD COPY --parents %s needs no frontend', (text, adapted) => {
-  expect(adapt(`ONBUILD COPY --parents ${text}`)).toBe(`ONBUILD COPY ${adapted}`);
+  expect(adaptDockerfile(`ONBUILD COPY --parents ${text}`)).toBe(`ONBUILD COPY ${adapted}`);
 });
 
 test.each([
@@ -58,12 +55,12 @@ test.each([
   'COPY a --parents b',
   'ONBUILD COPY --parents */$NAME /o/',
 ])('%j stays as it is', (text) => {
-  expect(adapt(text)).toBe(text);
+  expect(adaptDockerfile(text)).toBe(text);
 });
 
 test.each(['latin1', 'utf8'] as const)(
   'the error for a file in UTF-16 that was read as %s names the fix',
   (encoding) => {
-    expect(adapt(Buffer.from('\uFEFFFROM a', 'utf16le').toString(encoding))).toContain('AS_UTF-8');
+    expect(adaptDockerfile(Buffer.from('\uFEFFFROM a', 'utf16le').toString(encoding))).toContain('AS_UTF-8');
   },
 );

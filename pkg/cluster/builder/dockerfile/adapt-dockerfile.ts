@@ -55,8 +55,8 @@ function withoutRelabeling({ text, start, end }: Instruction, lines: readonly st
   return source.split('\n');
 }
 
-/** A Dockerfile for a frontend other than Docker's stays as it is, unless the cluster cannot pull that frontend. */
-export function adaptDockerfile(text: string, { isOffline }: { readonly isOffline: boolean }): string {
+/** A Dockerfile for a frontend other than Docker's stays as it is. */
+export function adaptDockerfile(text: string): string {
   // BuildKit's error would quote bytes that gRPC cannot send, and the client would see only a reset. It quotes this.
   if (utf16Mark.test(text)) {
     return 'SAVE_THIS_FILE_AS_UTF-8_INSTEAD_OF_UTF-16';
@@ -64,7 +64,7 @@ export function adaptDockerfile(text: string, { isOffline }: { readonly isOfflin
   const lines = text.replace(byteOrderMark, '').split('\n');
   const directives = readDirectives(lines);
   const syntax = directives.get('syntax');
-  if (syntax !== undefined && !isOffline && !standardFrontend.test(syntax.value)) {
+  if (syntax !== undefined && !standardFrontend.test(syntax.value)) {
     return text;
   }
 

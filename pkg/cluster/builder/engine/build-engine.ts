@@ -22,7 +22,6 @@ import { BuildCache, cacheParts, formerEngineParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
 import { writeDockerCommand } from '../docker-command.ts';
-import { adaptDockerfile } from '../dockerfile/adapt-dockerfile.ts';
 import { FrontendServer } from '../frontend/frontend-server.ts';
 import { prepareBuilder } from '../install-buildkit.ts';
 import { builderSockets } from '../socket-paths.ts';
@@ -96,7 +95,7 @@ async function openPortBeside(stateDirectory: string, pid: number, address: stri
 }
 
 function createFrontend(
-  { stateDirectory, config, sockets, logger }: EngineSetup,
+  { stateDirectory, sockets, logger }: EngineSetup,
   { pids, store }: EngineLaunch,
 ): FrontendServer {
   return new FrontendServer({
@@ -104,7 +103,6 @@ function createFrontend(
     sockets,
     busybox: path.join(currentRootfs(cacheOf(stateDirectory)), 'usr/bin/busybox'),
     openPort: () => openPortBeside(stateDirectory, must(hostPidOfNode(pids), 'the node is running'), '127.0.0.1', 0),
-    editDockerfile: (text) => adaptDockerfile(text, { isOffline: config.network.offline }),
     logger,
   });
 }

@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { readTextResponse } from '../../../base/http/client-response.ts';
 import { parseJsonObject, textOrEmpty } from '../../../base/json.ts';
 import { fullImageName } from '../../images/oci/layout-index.ts';
+import { adaptDockerfile } from '../dockerfile/adapt-dockerfile.ts';
 import { buildCallHooks } from './build-calls.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { forwardToDockerd, requestUrl, routeName } from './dockerd-requests.ts';
@@ -17,7 +18,6 @@ import { namingAction, serveNamingRequest } from './naming-request.ts';
 
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
-  readonly editDockerfile: (text: string) => string;
   readonly clusterHas: (fullName: string) => boolean;
   /** Whether the client's context is that of this cluster. */
   readonly deploysToCluster: (request: IncomingMessage) => boolean;
@@ -128,7 +128,7 @@ export async function serveDockerUpgrade(
   await options.useEngine(async (engine) => {
     const sessionHooks = (headers: IncomingHttpHeaders): CallHooks => {
       const isDockerfile = headers['dir-name'] === 'dockerfile';
-      return isDockerfile ? { responseFilter: editTransferredFiles(options.editDockerfile) } : {};
+      return isDockerfile ? { responseFilter: editTransferredFiles(adaptDockerfile) } : {};
     };
     // BuildKit waits only five seconds for a session, so that must not wait for a load.
     if (route === 'POST /grpc') {

@@ -20,7 +20,6 @@ import { imagePlaces, userImages } from '../../images/store/cluster-images.ts';
 import { cacheOf, sandboxOf } from '../../state/layout.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import { requireSandbox } from '../build-target.ts';
-import { adaptDockerfile } from '../dockerfile/adapt-dockerfile.ts';
 import { serviceRoutes, storeHeader } from '../engine-client.ts';
 import { builderSockets, withShortPath } from '../socket-paths.ts';
 import { startBuildEngine, type BuildEngine, type EngineCluster, type EngineSetup } from './build-engine.ts';
@@ -58,7 +57,6 @@ class EngineService {
             this.#lastRequestMs = performance.now();
           }),
         ),
-      editDockerfile: (text) => adaptDockerfile(text, { isOffline: setup.config.network.offline }),
       clusterHas: (name) => userImages(imagePlaces(setup.stateDirectory)).some((row) => imageName(row) === name),
       deploysToCluster: ({ socket }) =>
         this.#ownContextClients.has(socket) ||
