@@ -47,8 +47,7 @@ export const commands = {
   create: {
     group: clusters,
     summary: 'Create a cluster and select its context',
-    details:
-      'The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs, proxy variables and "docker login".',
+    details: 'The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs and proxy variables.',
     usage: '[NAME]',
     argumentsMax: 1,
     flags: [

@@ -32,6 +32,7 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
   offline: true,
   registryPort: 5001,
   mirrors: [{ registry: 'docker.io', url: 'https://mirror.example' }],
+  registryLogins: ['ghcr.io'],
   caFiles: ['/ca.pem'],
   extraCniPlugins: true,
   disable: ['ingress'],

@@ -58,7 +58,7 @@ async function runSteps(request: BuildRequest, setup: BuildSetup): Promise<void>
     output.read(text);
     progress.write(text);
   };
-  const exitCode = await withLoginServer(directory, setup, () =>
+  const exitCode = await withLoginServer(directory, { ...setup, ...request }, () =>
     runBuildx({ ...request, dockerfile }, { ...setup, contextKey, pins, onOutput }),
   );
   if (exitCode !== 0) {

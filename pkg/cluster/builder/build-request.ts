@@ -1,4 +1,5 @@
 import type { LoadedImage } from '../images/load-images.ts';
+import type { RegistryLogin } from '../images/outbound/host-credentials.ts';
 
 /** A directory whose files a Dockerfile can copy. */
 export interface DirectoryContext {
@@ -37,6 +38,8 @@ export interface BuildRequest {
   /** Whether RUN steps have the cluster's network. */
   readonly hasNetwork: boolean;
   readonly cacheBytesMax: number;
+  /** The user's logins by registry, if the build runs in a container. They are never written to a disk there. */
+  readonly logins?: Readonly<Record<string, RegistryLogin>>;
 }
 
 export interface BuiltImage {

@@ -4,7 +4,6 @@ import { Readable } from 'node:stream';
 import { create, type WriteEntry } from 'tar';
 import { attempt } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { Progress } from '../contracts/progress.ts';
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { execCommand } from '../drivers/docker/container-exec.ts';
 import { archiveOf } from '../drivers/docker/container-files.ts';
@@ -13,8 +12,10 @@ import { scriptCommand } from '../host/shell-script.ts';
 import { cacheFiles, ownedDirectories } from '../state/layout.ts';
 import { cacheParts, contextCopyName } from './build-cache.ts';
 import type { BuildRequest, DirectoryContext, NamedContext } from './build-request.ts';
+import type { BuildTarget } from './build-target.ts';
 import { planCopy, type CopiedFile } from './context-copy.ts';
 import { listContext, unreadableContextError } from './context-files.ts';
+import { withHostLogins } from './registry-logins.ts';
 
 /** Windows has no executable bits, so Docker sets them on all files. */
 function markExecutable({ stat }: WriteEntry): void {
@@ -75,7 +76,7 @@ class ContextUploader {
 export async function withUploadedContexts<T>(
   cluster: ClusterContainer,
   request: BuildRequest,
-  { progress, signal }: { readonly progress: Progress; readonly signal?: AbortSignal | undefined },
+  { progress, signal, env }: Pick<BuildTarget, 'progress' | 'signal' | 'env'>,
   build: (request: BuildRequest) => Promise<T>,
 ): Promise<T> {
   const uploader = new ContextUploader(cluster, signal);
@@ -96,7 +97,7 @@ export async function withUploadedContexts<T>(
       }
       return { ...request, namedContexts, context: await uploader.upload(request.context) };
     });
-    return await build(uploaded);
+    return await build(await withHostLogins(uploaded, env));
   } catch (err) {
     // The container may have stopped. A later build removes what is left.
     await uploader.run(['rm', '-rf', '--', ...uploader.stores]).catch(() => undefined);

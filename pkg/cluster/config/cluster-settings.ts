@@ -39,6 +39,8 @@ export interface NetworkSettings {
   readonly mirrors: readonly RegistryMirror[];
   /** Absolute paths of PEM or DER files with CAs that nodes trust in addition to the host's. */
   readonly caFiles: readonly string[];
+  /** The registries for which nodes get the user's login. Up to release 2.5.0, they got all logins. */
+  readonly registryLogins?: readonly string[];
   /** Serves a registry that accepts pushes at this port of localhost. */
   readonly localRegistryPort?: number;
   /** Ports of the host's loopback interface that nodes and pods may reach, over TCP and UDP. */

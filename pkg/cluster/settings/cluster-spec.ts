@@ -102,10 +102,12 @@ export function differingSettings(spec: ClusterSpec, other: ClusterSpec = {}): r
 }
 
 export function clusterSettingsOf(spec: CompleteSpec): ClusterSettings {
-  const { offline, mirrors, caFiles, registryPort, hostLoopbackPorts, mounts } = spec;
+  const { offline, mirrors, caFiles, registryLogins, registryPort, hostLoopbackPorts, mounts } = spec;
   const ports = [...new Set(hostLoopbackPorts)].sort((a, b) => a - b);
   const network = {
     ...{ offline, mirrors, caFiles },
+    // The list is stored even if it is empty, so that running nodes which have all logins are restarted.
+    ...((!offline || mirrors.length > 0) && { registryLogins: [...new Set(registryLogins)].sort() }),
     ...(registryPort !== undefined && { localRegistryPort: registryPort }),
     ...(ports.length > 0 && { hostLoopbackPorts: ports }),
   };

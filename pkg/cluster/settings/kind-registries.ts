@@ -39,7 +39,7 @@ function applyRegistry(registry: Fields, result: Translation): void {
     mirrors.mapping(name).strings('endpoint', (url, source) => addMirror(name, url, source, result));
   for (const name of configs.names) {
     const config = configs.mapping(name);
-    reject(config, 'auth', `run "docker login ${name}", whose credentials the nodes use`);
+    reject(config, 'auth', `run "docker login ${name}", and pass --registry-login ${name} to "coxswain start"`);
     // Certificates do not matter for plain HTTP.
     const isPlain =
       /^(localhost|127\.0\.0\.1):/.test(name) || result.mirrors.some(({ url }) => url === `http://${name}`);

@@ -9,7 +9,7 @@ import { driverNames, parseDriver } from '../contracts/driver-features.ts';
 import { podNetworkCidr } from '../contracts/topology.ts';
 import * as types from './setting-types.ts';
 import { boolean, integer, listOf, ofKindFile, oneOf, scalar, setting } from './setting.ts';
-import { caFile, parsePort } from './spec-values.ts';
+import { caFile, parsePort, registryName } from './spec-values.ts';
 
 /** The drivers that support a setting, unless its row names others. */
 const drivers = ['namespaces', 'docker'] as const;
@@ -116,6 +116,13 @@ export const settings = {
     type: types.mirrorMap,
     default: [],
     description: 'Pull the images of a registry from a mirror.',
+  }),
+  registryLogins: setting({
+    ...ofHost,
+    flag: 'registry-login',
+    type: listOf({ value: 'REGISTRY' }, 'List of registries', registryName),
+    default: [],
+    description: 'Let nodes pull from this registry with your "docker login".',
   }),
   caFiles: setting({
     ...ofHost,

@@ -82,11 +82,17 @@ export function parsePort(text: string): PortMapping {
 }
 
 export function registryMirror(registry: string, url: string): RegistryMirror {
-  if (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d+)?$/i.test(registry))
-    throw new OptionError(`"${registry}" is not the name of a registry, such as docker.io`);
+  registryName(registry);
   if (!URL.canParse(url) || !/^https?:\/\//.test(url))
     throw new OptionError(`the mirror of ${registry} must be an http:// or https:// URL`);
   return { registry, url };
+}
+
+/** Returns a registry's name as full image names spell it. */
+export function registryName(text: string): string {
+  if (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d+)?$/i.test(text))
+    throw new OptionError(`"${text}" is not the name of a registry, such as docker.io`);
+  return text.replace(/^(index|registry-1)\.docker\.io$/, 'docker.io');
 }
 
 /** Parses REGISTRY=URL. */

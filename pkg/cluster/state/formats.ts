@@ -137,9 +137,10 @@ const formerAddresses = { gateway: gatewayOf(nodeNetworkCidr), ranges: rangesOf(
 
 export const registryFormat = json<RegistryConfig>((config) => {
   // Release 2.0.0 stored other fields too, which would look like changed settings.
-  const { offline, mirrors, caFiles, localRegistryPort, hostLoopbackPorts } = config.network;
+  const { offline, mirrors, caFiles, registryLogins, localRegistryPort, hostLoopbackPorts } = config.network;
   const network = {
     ...{ offline, mirrors: [...mirrors], caFiles: [...caFiles] },
+    ...(registryLogins !== undefined && { registryLogins }),
     ...(localRegistryPort !== undefined && { localRegistryPort }),
     ...(hostLoopbackPorts !== undefined && { hostLoopbackPorts }),
   };

@@ -44,6 +44,7 @@ import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
 import { completeSpec } from '../settings/resolve.ts';
+import { registryName } from '../settings/spec-values.ts';
 import type { SaveImage } from './save-image.ts';
 
 const apiPort = 6443;
@@ -58,6 +59,7 @@ export class CoxswainContainer extends GenericContainer {
   #flags: readonly string[] = [];
   #fastTimers: boolean | undefined;
   #saved: string | undefined;
+  #registryLogins: readonly string[] = [];
   #versionFlags: readonly string[] = [];
   /** By default, uses the node image of this release, which the first start pulls or builds. */
   constructor(image: string = formerImage) {
@@ -91,6 +93,13 @@ export class CoxswainContainer extends GenericContainer {
   withFastTimers(isEnabled = true): this {
     this.#fastTimers = isEnabled;
     return this;
+  }
+
+  /** Lets the node pull from these registries with your "docker login". The logins are copied into the container. */
+  withRegistryLogins(...registries: readonly string[]): this {
+    this.#registryLogins = registries.map(registryName);
+    // withReuse() compares labels but not files.
+    return this.withLabels({ 'io.coxswain.registry-logins': this.#registryLogins.join() });
   }
 
   /**
@@ -153,7 +162,7 @@ export class CoxswainContainer extends GenericContainer {
   }
 
   /**
-   * Gives the node the host's CAs, proxy and registry credentials. Files that the user copies to the same paths win.
+   * Gives the node the host's CAs and proxy, and the named logins. Files that the user copies to the same paths win.
    */
   async #applyHostSettings(engine: EngineFacts): Promise<void> {
     const { SecurityOpt, CapDrop = [], ExtraHosts = [], ...others } = engineSettings(engine);
@@ -167,13 +176,16 @@ export class CoxswainContainer extends GenericContainer {
     });
     const env = { ...process.env, ...this.environment };
     const flag = (name: string): string | undefined => lastFlagValue(this.#flags, name);
-    const { network } = clusterSettingsOf(completeSpec({ offline: isOfflineEnvironment(env) }));
+    const { network } = clusterSettingsOf(
+      completeSpec({ offline: isOfflineEnvironment(env), registryLogins: this.#registryLogins }),
+    );
     const { files, warnings } = await nodeSetup({
       network,
       engine,
       env,
       registryAddress: '127.0.0.1',
       noProxy: [],
+      howToNameLogins: (registries) => `call withRegistryLogins('${registries.join("', '")}') on the container`,
       ranges: rangesOf({ podNetworkCidr: flag('pod-network-cidr'), serviceCidr: flag('service-cidr') }),
     });
     for (const warning of warnings) process.emitWarning(warning, 'CoxswainWarning');

@@ -8,6 +8,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { BuildRequest } from '../builder/build-request.ts';
 import { listContext, type ContextFile } from '../builder/context-files.ts';
+import { dockerfileImages, replaceDockerfileImages } from '../builder/dockerfile/dockerfile-images.ts';
 import { readLibraryBuild } from '../builder/library-options.ts';
 import type { BuildImageOptions } from '../contracts/workload-cluster.ts';
 import { engineFacts, unlessMissing } from '../drivers/docker/engine.ts';
@@ -15,7 +16,6 @@ import type { ListedImage } from '../images/list-images.ts';
 import { builtInBaseWarning } from '../images/store/built-in-images.ts';
 import { tarStream, type TarEntry } from '../images/oci/tar-stream.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
-import { dockerfileImages, replaceDockerfileImages } from './dockerfile-images.ts';
 import { followBuild } from './engine-build-output.ts';
 import type { ImageLoader } from './image-loader.ts';
 

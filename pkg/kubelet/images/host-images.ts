@@ -1,10 +1,12 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { get } from 'node:http';
+import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { decryptText } from '../../base/crypto/aes-gcm.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { parseJsonObject, textsOf } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
@@ -23,6 +25,7 @@ interface Settings {
 
 /** Longer than the host's timeout for a credential helper. */
 const requestMsMax = 40_000;
+const deniedPattern = /unauthorized|authorization failed|access denied|denied:|no basic auth|403 Forbidden/i;
 const offlineAdvice =
   'the cluster is offline, so it reaches only registries that run in it: use "coxswain load IMAGE", or run "coxswain start --offline=false"';
 const standInAdvice = "Coxswain's built-in image of this name has another version, so only an offline cluster uses it";
@@ -54,7 +57,18 @@ export class HostImages {
   async pullAdvice(fullName: string, error: string): Promise<string | undefined> {
     const { offline = false, builtIn } = await this.#settings();
     if (offline) return isConnectionFailure(error) ? offlineAdvice : undefined;
+    if (deniedPattern.test(error)) return this.#loginAdvice(fullName.replace(/\/.*/, ''));
     return builtIn?.[fullName] === undefined || hasNamedVersion(fullName) ? undefined : standInAdvice;
+  }
+
+  async #loginAdvice(registry: string): Promise<string | undefined> {
+    const file = path.join(path.dirname(this.#file), 'logins.json');
+    const content = await readFile(file, 'utf8').catch(() => '');
+    const { named, howToName } = parseJsonObject(content) ?? {};
+    if (typeof howToName !== 'string') return undefined;
+    if (textsOf(named).includes(registry))
+      return `if the image is private, check "docker login ${registry}" on the host`;
+    return `if the image is private, add a pull secret, or to use your own login, ${howToName.replace('REGISTRY', registry)}`;
   }
 
   /** Returns a result if the image is one that Coxswain builds under the name of a public image. */
@@ -69,7 +83,7 @@ export class HostImages {
     if (copyLayers !== undefined) await promisify(execFile)(copyLayers, [containerId]);
   }
 
-  /** Returns the host user's credentials for an image's registry. They are fetched for each pull and never stored. */
+  /** Returns the host user's login for an image's registry, if the user has named that. It is never stored. */
   async credentials(fullName: string): Promise<readonly AuthConfig[]> {
     const { credentials } = await this.#settings();
     if (credentials === undefined) return [];

@@ -49,7 +49,7 @@ beforeAll(async () => {
   await coxswain(
     ...['create', '--driver=docker', '--workers=1', `--api-port=${await freePort()}`],
     ...[`--mount=${shared}:/shared`, `--registry=${registryPort}`, '--disable=ingress,metrics-server,volume-snapshots'],
-    ...['--etcd-members=3', `--host-loopback-port=${portOf(loopbackServers[0])}`],
+    ...['--etcd-members=3', '--registry-login=docker.io', `--host-loopback-port=${portOf(loopbackServers[0])}`],
   );
 });
 

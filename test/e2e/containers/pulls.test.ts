@@ -8,7 +8,10 @@ test("a cluster in a container pulls with the host's proxy, CA and login, and pr
   const directory = temporaryDirectory('container-pulls-');
   const hub = await startMockHub(directory);
   const environment = jest.replaceProperty(process, 'env', { ...process.env, ...hub.env });
-  const cluster = await new CoxswainContainer().start().finally(() => environment.restore());
+  const cluster = await new CoxswainContainer()
+    .withRegistryLogins('docker.io')
+    .start()
+    .finally(() => environment.restore());
   try {
     const script = `kubectl run hub --image=nginx:1.26.3 && kubectl wait --for=condition=Ready --timeout=120s pod/hub &&
       kubectl exec hub -- nginx -v`;

@@ -69,7 +69,7 @@ describe.each([
   ['docker', ['m-k8s'], ['--runtime=docker', '--workers=0', '--all-in-one']],
 ])('with %s', (runtime, nodes, flags) => {
   beforeAll(async () => {
-    await host.create('default', ['--registry', `--ca=${host.caFile}`, ...flags]);
+    await host.create('default', ['--registry', '--registry-login=ecr.test', `--ca=${host.caFile}`, ...flags]);
   });
   afterAll(() => host.coxswain(['delete', '--all']));
 

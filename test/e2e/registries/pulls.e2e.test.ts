@@ -63,7 +63,8 @@ describe('a cluster behind a proxy on the loopback', () => {
 
   beforeAll(async () => {
     const proxy = { HTTPS_PROXY: 'http://user:secret@127.0.0.1:3128', NO_PROXY: 'plain.test,evil.test' };
-    await replaceCluster('first', ['--quick'], { NODE_EXTRA_CA_CERTS: host.caFile, ...proxy });
+    const logins = ['ecr', 'helper', 'acr'].map((name) => `--registry-login=${name}.test`);
+    await replaceCluster('first', ['--quick', ...logins], { NODE_EXTRA_CA_CERTS: host.caFile, ...proxy });
     await createPullSecret();
     const images = [...Object.keys(runs), 'limited.test/team/app:1', 'evil.test/team/app:1'];
     const policy = (image: string): 'Always' | 'IfNotPresent' => (image === 'nginx:1.26' ? 'IfNotPresent' : 'Always');
@@ -139,7 +140,8 @@ describe('a second cluster, with its CA in SSL_CERT_FILE and with mirrors', () =
     await createPullSecret();
     await host.runPods([...images, { image: privateImage, secret: 'login' }]);
     const mirrors = ['--mirror=example.org=https://mirror.test', '--mirror=example.net=http://127.0.0.1:5003'];
-    await replaceCluster('second', ['--quick', '--workers=1', ...mirrors], { SSL_CERT_FILE: host.caFile });
+    const flags = ['--quick', '--workers=1', '--registry-login=scheme.test', ...mirrors];
+    await replaceCluster('second', flags, { SSL_CERT_FILE: host.caFile });
     await createPullSecret();
   });
 
@@ -183,6 +185,12 @@ describe('a second cluster, with its CA in SSL_CERT_FILE and with mirrors', () =
   test('pulls from mirrors, also from one on the loopback', async () => {
     const outputs = await host.runPods(['example.org/app:1', 'example.net/app:1']);
     expect(outputs).toEqual(['mirror.test/app:1', '127.0.0.1:5003/app:1']);
+  });
+
+  test("does not use the user's login for a registry that was not named, and says how to name it", async () => {
+    expect(await host.runPods(['ecr.test/team/app:1'])).toEqual([
+      expect.stringMatching(/^FAILS: .*"coxswain start --registry-login scheme.test --registry-login ecr.test"/),
+    ]);
   });
 
   test('uses a login that is made while it runs', async () => {

@@ -55,19 +55,25 @@ function withoutRelabeling({ text, start, end }: Instruction, lines: readonly st
   return source.split('\n');
 }
 
+/** Returns the image of a frontend other than Docker's, if the Dockerfile names one. */
+export function customFrontend(text: string): string | undefined {
+  const syntax = readDirectives(text.replace(byteOrderMark, '').split('\n')).get('syntax')?.value;
+  return syntax === undefined || standardFrontend.test(syntax) ? undefined : syntax;
+}
+
 /** A Dockerfile for a frontend other than Docker's stays as it is. */
 export function adaptDockerfile(text: string): string {
   // BuildKit's error would quote bytes that gRPC cannot send, and the client would see only a reset. It quotes this.
   if (utf16Mark.test(text)) {
     return 'SAVE_THIS_FILE_AS_UTF-8_INSTEAD_OF_UTF-16';
   }
-  const lines = text.replace(byteOrderMark, '').split('\n');
-  const directives = readDirectives(lines);
-  const syntax = directives.get('syntax');
-  if (syntax !== undefined && !standardFrontend.test(syntax.value)) {
+  if (customFrontend(text) !== undefined) {
     return text;
   }
 
+  const lines = text.replace(byteOrderMark, '').split('\n');
+  const directives = readDirectives(lines);
+  const syntax = directives.get('syntax');
   const escape = directives.get('escape')?.value ?? '\\';
   for (const instruction of readInstructions(lines, escape)) {
     const { start, end } = instruction;

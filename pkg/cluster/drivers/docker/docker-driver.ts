@@ -6,9 +6,7 @@ import { kindHostname } from '../../contracts/topology.ts';
 import type { Progress } from '../../contracts/progress.ts';
 import type { DriverOptions } from '../../host/driver-options.ts';
 import { hostRoutes } from '../../host/host-networks.ts';
-import { invokingUser } from '../../host/host-user.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
-import { hostDockerConfig } from '../../images/outbound/host-credentials.ts';
 import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, labelFilter } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
@@ -18,6 +16,7 @@ import { archiveOf } from './container-files.ts';
 import { engineRefusalFix, isConflict, startContainer, unlessMissing } from './engine.ts';
 import { imageInputs, inputsLabel } from './image-names.ts';
 import { imageScript } from './image-recipe.ts';
+import { loginsFile } from './node-files.ts';
 import { ensureNodeImage } from './node-image.ts';
 import { runOnVolume } from './volume.ts';
 import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
@@ -85,11 +84,9 @@ export class DockerDriver {
     await progress.phase('container started', async (detail) => {
       detail('copying Coxswain');
       if (!(await cluster.has(this.#options))) await cluster.install(this.#options);
-      const { offline, mirrors } = settings.network;
-      const logins = offline && mirrors.length === 0 ? '{}' : await hostDockerConfig(invokingUser(process.env));
       const files = [
         { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
-        { target: '/root/.docker/config.json', content: logins, mode: 0o600 },
+        await loginsFile(settings.network, process.env),
         // The next boot drops the copy that `update` made, because the image is now this release's.
         ...(fits && isRunning ? [] : [{ target: '/use-nodes-of-image', content: '', mode: 0o644 }]),
       ];
@@ -105,13 +102,15 @@ export class DockerDriver {
     return cluster;
   }
 
-  /** Gives a running container this installation, and the nodes from the image of this release. */
+  /** Gives a running container this installation, the nodes from the image of this release, and its logins. */
   async update(cluster: ClusterContainer): Promise<void> {
     if (await cluster.has(this.#options)) return;
     const copy = [imageScript, 'copy-nodes', cluster.installationDirectory];
     if ((await runOnVolume(this.#objects.engine.docker, await this.#ensureImage(), copy)) !== 0)
       throw new ClusterError('command-failed', "cannot copy the nodes into the engine's volume", engineRefusalFix);
     await cluster.install(this.#options);
+    const logins = await loginsFile(clusterSettingsOf(this.#options.spec).network, process.env);
+    await cluster.container.putArchive(archiveOf([logins]), { path: '/' });
   }
 
   #ensureImage(): Promise<string> {

@@ -3,10 +3,10 @@ import { allRanges, type ClusterRanges } from '../../config/address-ranges.ts';
 import { hostNames } from '../../contracts/topology.ts';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
-import { hostDockerConfig } from '../../images/outbound/host-credentials.ts';
 import { hostnameOf, isLoopback, proxyVariables } from '../../images/outbound/host-proxy.ts';
-import { invokingUser, type Environment } from '../../host/host-user.ts';
+import type { Environment } from '../../host/host-user.ts';
 import { hostsFiles, mirrorApi } from '../../images/outbound/hosts-files.ts';
+import { loginAdvice, loginAdviceFile, nodeDockerConfig } from '../../images/outbound/node-logins.ts';
 import type { ContainerFile } from './container-files.ts';
 import type { EngineFacts } from './engine.ts';
 import { hostName } from './node-container.ts';
@@ -28,6 +28,8 @@ export interface NodeFileOptions {
   /** Names and ranges of the nodes. */
   readonly noProxy: readonly string[];
   readonly ranges: ClusterRanges;
+  /** Says how to give the node the logins of these registries, if "coxswain start" does not. */
+  readonly howToNameLogins?: (registries: readonly string[]) => string;
 }
 
 export interface NodeSetup {
@@ -42,7 +44,15 @@ function reachableMirror(mirror: RegistryMirror): RegistryMirror {
   return { registry: mirror.registry, url: url.href };
 }
 
-/** Returns the files that give a node the host's CAs, proxy, registry logins and the cluster's network settings. */
+/**
+ * Returns the file with the named logins. It is written even without any, because it replaces the file in which release
+ * 2.5.0 has put all of them. `kubeadm reset` would delete a file in /var/lib/kubelet.
+ */
+export async function loginsFile(network: NetworkSettings, env: Environment): Promise<ContainerFile> {
+  return { target: '/root/.docker/config.json', content: await nodeDockerConfig(network, env), mode: 0o600 };
+}
+
+/** Returns the files that give a node the host's CAs and proxy, and the cluster's network settings and logins. */
 export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
   const { network, engine, env, registryAddress, noProxy, ranges } = options;
   const { offline, caFiles, localRegistryPort: port } = network;
@@ -74,7 +84,6 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
   const usesHost = [proxies['HTTP_PROXY'], proxies['HTTPS_PROXY'], ...remote.map(({ url }) => url)].some((url) =>
     url?.includes(hostName),
   );
-  const logins = offline ? '{"auths":{}}' : await hostDockerConfig(invokingUser(env));
   return {
     files: [
       { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
@@ -83,8 +92,8 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
         content: `# Written by Coxswain.\n${text}`,
         mode: 0o644,
       })),
-      // The kubelet reads it. `kubeadm reset` would delete a file in /var/lib/kubelet.
-      { target: '/root/.docker/config.json', content: logins, mode: 0o600 },
+      await loginsFile(network, env),
+      { target: `/etc/${loginAdviceFile}`, content: loginAdvice(network, options.howToNameLogins), mode: 0o644 },
       { target: bootSettingsFile, content: bootSettings.join(''), mode: 0o600 },
     ],
     warnings:

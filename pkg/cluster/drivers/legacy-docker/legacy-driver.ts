@@ -28,7 +28,8 @@ const addressLabel = 'io.coxswain.ip';
 const settingsLabel = 'io.coxswain.settings';
 const noSettings: ClusterSettings = { network: { offline: false, mirrors: [], caFiles: [] }, mounts: [] };
 /** The changeable settings that this driver applies or checks. It rejects all others, including future ones. */
-const known = /^(kubernetesVersion|workers|mounts|ports|offline|registryPort|mirrors|caFiles|apiPort|build)$/;
+const known =
+  /^(kubernetesVersion|workers|mounts|ports|offline|registryPort|mirrors|registryLogins|caFiles|apiPort|build)$/;
 
 /** A node that is a container of its own. */
 class LegacyNode extends ContainerNode {

@@ -12,6 +12,7 @@ import { nodeImageSettings, nodeImageSettingsFile } from '../../images/store/bui
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { proxyVariables, serviceDomains } from '../../images/outbound/host-proxy.ts';
 import { hostsFiles, mirrorApi, type HostsOptions } from '../../images/outbound/hosts-files.ts';
+import { loginAdvice, loginAdviceFile } from '../../images/outbound/node-logins.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import {
   gatewayRegistryPort,
@@ -106,6 +107,7 @@ export async function writeRegistryFiles(
     [offlineFile]: network.offline && '',
     [proxyFile]: isPulling && proxyEnvironment(registryUrl, key, directHosts),
     [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
+    [loginAdviceFile]: isPulling && loginAdvice(network),
     [nodeImageSettingsFile]: nodeImageSettings({
       layout,
       offline: !isPulling,

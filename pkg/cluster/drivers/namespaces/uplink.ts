@@ -10,9 +10,9 @@ import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { serveUntil } from '../../host/serve-until.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
-import { hostCredentials } from '../../images/outbound/host-credentials.ts';
+import { nodeDockerConfig } from '../../images/outbound/node-logins.ts';
 import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
-import { invokingUser, type Environment } from '../../host/host-user.ts';
+import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/outbound/hosts-files.ts';
 import { LayerCache } from '../../images/registry/layer-cache.ts';
 import { isDigest } from '../../images/oci/oci.ts';
@@ -116,10 +116,7 @@ class UplinkRoutes {
 
   async #credentials(registry: string, response: ServerResponse): Promise<void> {
     const { config, env } = this.#options;
-    const { offline, mirrors } = config.network;
-    const isPulled = !offline || mirrors.some((mirror) => mirror.registry === registry);
-    const login = isPulled ? await hostCredentials(registry, invokingUser(env)) : undefined;
-    const text = JSON.stringify({ auths: login === undefined ? {} : { [registry]: login } });
+    const text = await nodeDockerConfig(config.network, env, registry);
     const { encryptionKey: key } = config;
     response.end(key === undefined ? text : encryptText(text, key, randomBytes(nonceBytes)).toString('base64'));
   }
@@ -171,7 +168,7 @@ class UplinkRoutes {
 
 /**
  * The process that serves a cluster's nodes from the host's network, with the user's environment. It is their first
- * registry, the proxy through which they pull, and the source of the user's registry logins.
+ * registry, the proxy through which they pull, and the source of the logins that the user has named.
  */
 export class Uplink implements Runnable {
   readonly name = 'uplink';

@@ -62,18 +62,18 @@ export function loginInTable(auths: JsonObject, registry: string): RegistryLogin
 }
 
 /** Returns the output of a credential helper, which is empty if the helper fails. */
-function runHelper(name: string, verb: 'get' | 'list', input: string, user: HostUser): Promise<JsonObject> {
+function runHelper(name: string, server: string, user: HostUser): Promise<JsonObject> {
   return new Promise((resolve) => {
     const options = { ...user.ids, env: user.env, timeout: helperMsMax, killSignal: 'SIGKILL' as const };
-    const child = execFile(`docker-credential-${name}`, [verb], options, (err, stdout) =>
+    const child = execFile(`docker-credential-${name}`, ['get'], options, (err, stdout) =>
       resolve(err === null ? parseObject(stdout) : {}),
     );
-    child.stdin?.on('error', () => undefined).end(input);
+    child.stdin?.on('error', () => undefined).end(server);
   });
 }
 
 async function queryHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
-  const result = await runHelper(name, 'get', server, user);
+  const result = await runHelper(name, server, user);
   const username = textOrEmpty(result['Username']);
   const password = textOrEmpty(result['Secret']);
   if (password === '') return undefined;
@@ -108,24 +108,16 @@ export async function hostCredentials(
   return undefined;
 }
 
-/**
- * Returns all of the user's credentials as a config.json without helpers, which a kubelet reads from
- * /var/lib/kubelet/config.json. This is for nodes that cannot query the host on each pull.
- */
-export async function hostDockerConfig(user: HostUser): Promise<string> {
-  const servers: string[] = [];
-  for (const config of await readConfigs(user)) {
-    const store = textOrEmpty(config['credsStore']);
-    const stored = store === '' ? {} : await runHelper(store, 'list', '', user);
-    servers.push(
-      ...[objectOrEmpty(config['auths']), objectOrEmpty(config['credHelpers']), stored].flatMap(Object.keys),
-    );
-  }
+/** Returns the user's logins for these registries, as `auths` of Docker's config.json. */
+export async function hostLogins(
+  registries: readonly string[],
+  user: HostUser,
+): Promise<Readonly<Record<string, RegistryLogin>>> {
   const auths: Record<string, RegistryLogin> = {};
   // One at a time, so that a locked keyring prompts once.
-  for (const registry of new Set(servers.map(registryOf))) {
+  for (const registry of new Set(registries)) {
     const login = await hostCredentials(registry, user);
     if (login !== undefined) auths[registry] = login;
   }
-  return JSON.stringify({ auths });
+  return auths;
 }

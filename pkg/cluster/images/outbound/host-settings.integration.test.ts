@@ -5,7 +5,7 @@ import { installed, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { hostCaBundle } from './host-cas.ts';
-import { hostCredentials, hostDockerConfig } from './host-credentials.ts';
+import { hostCredentials, hostLogins } from './host-credentials.ts';
 import { invokingUser } from '../../host/host-user.ts';
 
 const home = temporaryDirectory('host-settings-');
@@ -19,7 +19,6 @@ function write(name: string, content: string | Buffer): string {
 }
 
 const helper = `#!/bin/sh
-[ "$1" != list ] || { echo '{"https://index.docker.io/v1/":"u","listed.test":"u"}'; exit; }
 read -r server
 case $server in
   https://index.docker.io/v1/) echo "{\\"Username\\":\\"$(id -u)\\",\\"Secret\\":\\"$HOME\\"}" ;;
@@ -37,13 +36,11 @@ beforeAll(() => {
 
 test('logins come from the store, from helpers and from the file', async () => {
   const user = { home, env: { HOME: home, PATH: `${home}/.local/bin:${process.env['PATH']}` } };
-  expect(JSON.parse(await hostDockerConfig(user))).toEqual({
-    auths: {
-      'docker.io': { username: String(process.getuid?.()), password: home },
-      'file.test': { username: 'u', password: 'p:q' },
-      'listed.test': { username: 'u', password: 'listed' },
-      'token.test': { username: '', password: '', identitytoken: 'refresh' },
-    },
+  expect(await hostLogins(['docker.io', 'file.test', 'listed.test', 'token.test', 'broken.test'], user)).toEqual({
+    'docker.io': { username: String(process.getuid?.()), password: home },
+    'file.test': { username: 'u', password: 'p:q' },
+    'listed.test': { username: 'u', password: 'listed' },
+    'token.test': { username: '', password: '', identitytoken: 'refresh' },
   });
   expect(await hostCredentials('other.test', user)).toBeUndefined();
   const env = { DOCKER_AUTH_CONFIG: JSON.stringify({ auths: { 'file.test': { auth: btoa('ci:job') } } }) };

@@ -1,5 +1,5 @@
 /** Finds the images that a Dockerfile refers to, and replaces them. */
-import { fullImageName } from '../images/oci/layout-index.ts';
+import { fullImageName } from '../../images/oci/layout-index.ts';
 
 /** Splits a Dockerfile into instructions, comments and the bodies of here-documents. Joining them gives the text back. */
 function* splitDockerfile(dockerfile: string): Generator<{ readonly keyword?: string; readonly text: string }> {
