@@ -65,10 +65,10 @@ up: check-host dist/coxswain.cjs ## Create or start the cluster (KUBERNETES_VERS
 status: dist/coxswain.cjs ## Show nodes, pods and published ports
 
 stop: dist/coxswain.cjs ## Stop the cluster and keep its data (FORCE=1 does not wait for pods to exit)
-	@$(COXSWAIN) cluster stop $(CLUSTER) $(if $(filter command line,$(origin FORCE)),$(call switch_flag,FORCE,force))
+	@$(COXSWAIN) cluster stop --state-dir=.coxswain $(CLUSTER) $(if $(filter command line,$(origin FORCE)),$(call switch_flag,FORCE,force))
 
 down: dist/coxswain.cjs ## Delete the cluster (PURGE=1 also removes the built images)
-	@$(COXSWAIN) cluster down $(CLUSTER) $(if $(PURGE),--purge; deploy/build/share.sh forget images || true)
+	@$(COXSWAIN) cluster down --state-dir=.coxswain $(CLUSTER) $(if $(PURGE),--purge; deploy/build/share.sh forget images || true)
 
 save: dist/coxswain.cjs ## Save the running cluster to FILE, for "make up FROM=FILE"
 	@$(COXSWAIN) cluster save $(if $(FILE),'$(FILE)') $(CLUSTER)
@@ -302,7 +302,7 @@ bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 5,
 # Shared recipes
 
 demo status reset upgrade:
-	@$(COXSWAIN) cluster $@ $(CLUSTER)
+	@$(COXSWAIN) cluster $@ --state-dir=.coxswain $(CLUSTER)
 
 disconnect connect:
 	@$(COXSWAIN) cluster $@ $(NODE) $(CLUSTER)

@@ -5,6 +5,8 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { NoDriverError } from '../../pkg/cluster/backends/drivers.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
+import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { runDemo } from '../../pkg/cluster/operations/demo.ts';
 import { runSimulatedDemo } from '../../pkg/cluster/operations/simulated-demo.ts';
 import { clusterFlags, currentFlags } from './cluster-flags.ts';
@@ -119,6 +121,11 @@ export async function runClusterAlias(argv: readonly string[]): Promise<void> {
       request,
       cluster: new LocalCluster(path.resolve(stateDirectory), session.host(), request.spec),
     };
+    const losesData = name === 'down' || name === 'reset' || (name === 'stop' && line.boolean('force') === true);
+    if (losesData && line.text('state-dir') === undefined) {
+      const chosen = { name: undefined, stateDirectory: session.directory.cluster.stateDirectory };
+      requireIntendedCluster(new NamedClusters(session.host()), chosen);
+    }
     await alias.run(line.withArgs(args), session);
   });
 }
