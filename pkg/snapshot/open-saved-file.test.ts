@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { create } from 'tar';
+import { errorMessage } from '../base/errors.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { openState } from './state/read-state.ts';
 import { formatVersion } from './cluster-file.ts';
@@ -102,4 +103,14 @@ test('the objects of a Testcontainers snapshot can be served without containers'
 test('damaged disks and recordings have no objects to serve', async () => {
   await expect(openState(archiveWith(cluster), 0)).rejects.toThrow('is damaged');
   await expect(openState(released('recording.json.gz'), 0)).rejects.toThrow('"coxswain dashboard FILE"');
+});
+
+test.each([
+  ['deep.yaml', `a: ${'['.repeat(600)}`, /exceeded max depth/g],
+  ['absent.yaml', undefined, /ENOENT/g],
+])('the error for %s names its cause once', async (name, text, cause) => {
+  const file = path.join(directory, name);
+  if (text !== undefined) writeFileSync(file, text);
+  const message = await openState(file, 0).then(() => '', errorMessage);
+  expect(message.match(cause)).toHaveLength(1);
 });

@@ -6,7 +6,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { detectFormat, isGzip } from '../formats.ts';
 import { readPart } from '../node-file.ts';
 import { openSavedFile, wrongFormat } from '../open-saved-file.ts';
-import { describeFailure } from '../saved-file-error.ts';
+import { describeFailure, SavedFileError } from '../saved-file-error.ts';
 import { readEtcdState } from './etcd-state.ts';
 import { readManifestState, stateBytesMax } from './manifest-state.ts';
 import { unpackObjects } from './packed-objects.ts';
@@ -56,7 +56,8 @@ export async function openState(file: string, nowMs: number, features?: Features
     if (saved.format !== 'cluster') return readSavedState(file, nowMs, features);
     // Loaded on demand: it imports etcd's log reader and state machine.
     return await (await import('./cluster-state.ts')).readClusterState(saved, nowMs, features);
-  } catch (cause) {
-    throw new Error(describeFailure(cause as Error), { cause });
+  } catch (err) {
+    // With `err` as its cause, the error would be printed twice.
+    throw err instanceof SavedFileError ? new Error(describeFailure(err)) : err;
   }
 }
