@@ -70,6 +70,10 @@ replaceParts({
       collector: () => ({ name: 'build collector' }),
     },
   },
+  'cluster/quick/node/add-ons': {
+    createMetricsServer: {},
+    ingressInstaller: { name: 'ingress installer' },
+  },
   'cluster/quick/container/prepare-container': { prepareContainer: {} },
   'cluster/forwarding/forward-services': { ServiceForwarder: {} },
   'cluster/quick/node/snapshot-store': {

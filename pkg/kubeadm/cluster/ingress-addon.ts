@@ -55,7 +55,7 @@ const activatorRole = `${role}:activator`;
  */
 const directory = '/dev/shm/ingress';
 
-function container({ cluster }: ControlPlaneNode): JsonObject {
+function container({ cluster }: Pick<ControlPlaneNode, 'cluster'>): JsonObject {
   return {
     name,
     image: ingressAddonImage(cluster),
@@ -79,7 +79,7 @@ function container({ cluster }: ControlPlaneNode): JsonObject {
  * One proxy and its controller, behind the Service `ingress`. The pod has no resource requests, so on a busy node it
  * starts after the pods that do.
  */
-export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
+export function ingressObjects(node: Pick<ControlPlaneNode, 'cluster'>): readonly JsonObject[] {
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } },
     ...boundRole({ name: role }, clusterRules, [subject, activator]),

@@ -66,7 +66,7 @@ const container: JsonObject = {
  * The metrics server for `kubectl top` and autoscalers. Only the APIService has upstream's name, so that upstream's
  * manifest or chart installs beside it and takes over the API.
  */
-export function metricsServerObjects(node: ControlPlaneNode): readonly JsonObject[] {
+export function metricsServerObjects(node: Pick<ControlPlaneNode, 'cluster'>): readonly JsonObject[] {
   const reads = ['get', 'list', 'watch'];
   const version = versionOf(node.cluster);
   return [

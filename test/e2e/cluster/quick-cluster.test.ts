@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -97,8 +97,24 @@ test('each node writes with its own identity', () => {
     ).toContain(`system:node:${node}`);
 });
 
-test('an aggregated API server in a pod is reachable through this one', async () => {
-  must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'kubeadm', 'init', 'phase', 'addon', 'metrics-server');
+test('the first Ingress starts the controller, whose redirect leads to the HTTPS port of the host', async () => {
+  await kubectl('create', 'ingress', 'web', '--class=nginx', '--rule=web.localhost/*=web:80,tls');
+  // The shared cluster and the Service web have the usual ports.
+  const page = (): string => {
+    const status = must('status', `--state-dir=${state}`);
+    const httpPort = /localhost:(\d+) +LoadBalancer +kube-system\/ingress:80\b/.exec(status)?.[1];
+    if (httpPort === undefined) return '';
+    const flags = ['--silent', '--insecure', '--location', '--noproxy', '*', '--write-out', '%{scheme}'];
+    return spawnSync('curl', [...flags, `http://web.localhost:${httpPort}/`], { encoding: 'utf8' }).stdout;
+  };
+  await eventually(
+    'the page is served over HTTPS',
+    async () => page(),
+    (text) => /Welcome to nginx!.*https$/is.test(text),
+  );
+});
+
+test('the first request for metrics starts the metrics server', async () => {
   await eventually(
     'the use of both nodes is known',
     () => kubectl('get', '--raw', '/apis/metrics.k8s.io/v1beta1/nodes').catch(() => ''),

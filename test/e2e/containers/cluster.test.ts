@@ -89,8 +89,6 @@ test('with the oldest Testcontainers, the documented example starts a cluster, u
 });
 
 test('an Ingress is reachable from other containers', async () => {
-  const added = await cluster.exec(['kubeadm', 'init', 'phase', 'addon', 'ingress']);
-  expect(added).toMatchObject({ exitCode: 0 });
   await api.createNamespacedPod(pod('shop', serve));
   await api.createNamespacedService({
     namespace: 'default',
@@ -104,7 +102,7 @@ test('an Ingress is reachable from other containers', async () => {
       spec: { rules: [{ host: 'shop.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }] },
     },
   });
-  const way = await api.readNamespacedService({ namespace: 'kube-system', name: 'ingress' });
+  const way = await until(() => api.readNamespacedService({ namespace: 'kube-system', name: 'ingress' }));
   const port = way.spec?.ports?.find(({ name }) => name === 'http')?.nodePort ?? 0;
   expect(await curlFromOtherContainer('-H', 'Host: shop.test', `http://cluster:${port}/`)).toBe('made here');
   expect(await curlFromOtherContainer('-H', 'Host: shop.test', 'http://cluster/')).toBe('made here');

@@ -26,6 +26,7 @@ import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { listUsersWith } from '../../drivers/namespaces/image-host.ts';
 import { containerPortForwarder } from '../container/container-balancers.ts';
+import { createMetricsServer, ingressInstaller } from './add-ons.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, dnsReadyUrl, extraHostEntries } from './dns.ts';
@@ -253,7 +254,8 @@ export async function runFirstNode(
     mains.dns([`-conf=${corefilePath}`]),
   ];
   try {
-    await Promise.all([adminConf, waitUntilUsable(client, nodeName, signal)]);
+    const metricsServer = saved === undefined ? createMetricsServer(client, kubernetesVersion) : undefined;
+    await Promise.all([adminConf, metricsServer, waitUntilUsable(client, nodeName, signal)]);
     await (disks ?? images.start());
     const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
     if (balancerAddresses !== undefined) {
@@ -281,7 +283,7 @@ export async function runFirstNode(
     });
     await hostServices.registry?.warnIfHubIsUnreachable();
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
-    await Promise.all(running);
+    await Promise.all([...running, runServices([ingressInstaller(client, deps)], signal)]);
   } finally {
     client.close();
     // The API server stops first, so that the file has every write that it has acknowledged.
