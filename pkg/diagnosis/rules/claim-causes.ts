@@ -1,3 +1,4 @@
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { classOf, isVolumeReservedFor, mismatch } from '../../api/volumes.ts';
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -5,7 +6,7 @@ import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import type { Text } from '../model/language.ts';
 import { relatedResources, type Related } from '../model/related.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { codeList, text, type Explanation } from './problem.ts';
+import { codeList, joined, text, type Explanation } from './problem.ts';
 
 type ClaimCause = Pick<Explanation, 'reasoning' | 'suggestion'>;
 
@@ -78,6 +79,19 @@ function volumeCause(volume: PersistentVolume, claim: PersistentVolumeClaim, pre
   };
 }
 
+/** The provisioners of k3d and minikube, which the manifests for those clusters name. */
+const otherLocalProvisioners = ['rancher.io/local-path', 'k8s.io/minikube-hostpath'];
+
+/** Returns how to get a class with Coxswain's provisioner, if the cluster has that. */
+function directoryClassRemedy(classes: readonly StorageClass[]): Text | undefined {
+  if (!classes.some(({ provisioner }) => provisioner === directoryProvisioner)) return undefined;
+  const fields = codeList([`provisioner: ${directoryProvisioner}`, 'volumeBindingMode: WaitForFirstConsumer']);
+  return text(
+    `For local volumes as on k3d or minikube, create the class with ${fields}.`,
+    `k3d나 minikube와 같은 로컬 볼륨을 쓰려면 다음 값으로 클래스를 만드세요: ${fields}.`,
+  );
+}
+
 /** Compares an unbound claim with the cluster's PersistentVolumes and StorageClasses. */
 export function claimCause(claim: PersistentVolumeClaim, related: Related): ClaimCause | undefined {
   const { volumeName, selector } = claim.spec;
@@ -105,6 +119,14 @@ export function claimCause(claim: PersistentVolumeClaim, related: Related): Clai
   if (classes === undefined || volumes === undefined) return undefined;
   const wanted = classOf(claim);
   const own = classes.find(({ metadata }) => metadata.name === wanted);
+  const remedy = directoryClassRemedy(classes);
+  if (own !== undefined && remedy !== undefined && otherLocalProvisioners.includes(own.provisioner)) {
+    const absent = text(
+      `StorageClass \`${wanted}\` needs the provisioner \`${own.provisioner}\`. Check that it runs, or delete the class.`,
+      `\`${wanted}\` 스토리지클래스에는 \`${own.provisioner}\` 프로비저너가 필요합니다. 실행 중인지 확인하거나 클래스를 삭제하세요.`,
+    );
+    return { reasoning: joined(absent, remedy) };
+  }
   if (own !== undefined && own.provisioner !== 'kubernetes.io/no-provisioner' && selector === undefined)
     return undefined;
   const distance = (volume: PersistentVolume): number =>
@@ -138,9 +160,12 @@ export function claimCause(claim: PersistentVolumeClaim, related: Related): Clai
     };
   if (wanted !== '')
     return {
-      reasoning: text(
-        `StorageClass \`${wanted}\` does not exist. Create it, or recreate the claim with another \`storageClassName\`. ${available.en}`,
-        `\`${wanted}\` 스토리지클래스가 없습니다. 이를 만들거나 다른 \`storageClassName\`으로 클레임을 다시 만드세요. ${available.ko}`,
+      reasoning: joined(
+        text(
+          `StorageClass \`${wanted}\` does not exist. Create it, or recreate the claim with another \`storageClassName\`. ${available.en}`,
+          `\`${wanted}\` 스토리지클래스가 없습니다. 이를 만들거나 다른 \`storageClassName\`으로 클레임을 다시 만드세요. ${available.ko}`,
+        ),
+        remedy,
       ),
     };
   const why =

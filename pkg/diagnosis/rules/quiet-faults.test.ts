@@ -51,6 +51,14 @@ function ingress(path: string, annotations: Fields = {}, spec: Fields = {}, name
 
 const nginx = (values: Fields): Fields =>
   Object.fromEntries(Object.entries(values).map(([key, value]) => [prefix + key, value]));
+const storageClass = (name: string, provisioner: string): Part =>
+  other(`storageclasses.storage.k8s.io//${name}`, { provisioner });
+const unboundClaim = (storageClassName: string): Part =>
+  all(
+    storageClass('standard', 'coxswain.local/folder'),
+    other('persistentvolumes//used', { spec: { claimRef: { namespace: 'data' } }, status: { phase: 'Bound' } }),
+    other('persistentvolumeclaims/shop/cache', { spec: { storageClassName }, status: { phase: 'Pending' } }),
+  );
 const cronJob = (spec: Fields): Part =>
   other('cronjobs.batch/shop/report', {
     spec: { schedule: '0 * * * *', jobTemplate: { spec: { template: {} } }, ...spec },
@@ -195,6 +203,13 @@ const faults: readonly (readonly [log: string, finding: RegExp, ...parts: Part[]
       kind: 'HTTPRoute',
       spec: { rules: [{ backendRefs: [{ name: 'app' }], matches: [{ path: { value: '/shop' } }] }] },
     }),
+  ],
+  ['', /does not exist.*coxswain.local\/folder/, unboundClaim('local-path')],
+  [
+    '',
+    /minikube-hostpath.*coxswain.local\/folder/,
+    unboundClaim('fast'),
+    storageClass('fast', 'k8s.io/minikube-hostpath'),
   ],
   ['', /^warning .*startingDeadlineSeconds/, cronJob({ startingDeadlineSeconds: 2 })],
   ['', /^warning .*every minute/, cronJob({ schedule: '* */6 * * *' })],

@@ -16,7 +16,7 @@ type StoredEvent = Event & ApiObject;
 const covered = [
   /^(ReplicaSet|StatefulSet|DaemonSet|Job) FailedCreate$/,
   /^Job (BackoffLimitExceeded|DeadlineExceeded)$/,
-  /^Ingress (Service|Port|IngressClass)NotFound$/,
+  /^Ingress ((Service|Port|IngressClass)NotFound|DuplicatePath)$/,
   /^HorizontalPodAutoscaler Failed(Get|Compute)/,
 ];
 

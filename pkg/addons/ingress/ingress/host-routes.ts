@@ -50,6 +50,20 @@ function notFoundRoutes(hostname: string, rules: readonly Rule[]): readonly Unor
 const isCanary = ({ ingress }: Rule): boolean => readAnnotations(ingress).canary !== undefined;
 const isSamePath = (a: Rule, b: Rule): boolean => a.path === b.path && a.isDefault === b.isDefault;
 
+/** ingress-nginx's admission webhook rejects the later of two Ingresses with the same host and path. */
+function reportDuplicates(hostname: string, rules: readonly Rule[], { report }: RuleContext): void {
+  const owners = new Map<string, Rule['ingress']>();
+  for (const rule of rules.filter(({ isDefault }) => !isDefault)) {
+    const key = `${rule.pathType} ${rule.path}`;
+    const owner = owners.get(key) ?? rule.ingress;
+    owners.set(key, owner);
+    if (owner === rule.ingress) continue;
+    const { namespace, name } = owner.metadata;
+    const message = `Ingress ${namespace}/${name} also has ${hostname}${rule.path}, and gets its requests`;
+    report(rule, { reason: 'DuplicatePath', message });
+  }
+}
+
 /** `allRules` are those of the oldest Ingress first. Among equal matches, an earlier route wins. */
 export function hostRoutes(
   hostname: string,
@@ -63,6 +77,7 @@ export function hostRoutes(
     context.report(canary, { reason: 'InvalidCanary', message });
   }
   if (rules.length === 0) return [];
+  reportDuplicates(hostname, rules, context);
   const isRegexHost = rules.some(isRegexRule);
   const rank = patternRanking(rules);
   const routes = rules.flatMap((rule) => {

@@ -126,6 +126,7 @@ const paths: readonly Row[] = [
     spec: { defaultBackend: toApi },
     exchanges: [['/b', 'api /b'], [{ host: 'unknown.HOST' }, 404]],
   },
+  { name: 'the older Ingress gets a path', others: [{ paths: ['/ Prefix api'] }], exchanges: [['/', 'web /']], event: 'also has' },
   { name: 'aliases', annotations: { 'server-alias': 'a.HOST, b.HOST' }, exchanges: [[{ host: 'b.HOST' }, 'web /']] },
   { name: 'an ExternalName for another Service', paths: ['/ Prefix alias'], exchanges: [['/x', 'api /x']] },
   { name: 'an ExternalName for the loopback address', paths: ['/ Prefix local'], exchanges: [['/', 503]], event: 'loopback' },
