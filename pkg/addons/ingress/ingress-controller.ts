@@ -8,7 +8,6 @@ import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Ingress } from '../../generated/types/networking-v1.ts';
 import type { ClusterState } from './cluster/cluster-state.ts';
 import { yieldDefaultClass } from './cluster/default-class.ts';
-import { httpsPortsOf } from './cluster/https-ports.ts';
 import { writeIngresses } from './cluster/write-status.ts';
 import { backendsOf } from './haproxy/render.ts';
 import type { Proxy } from './haproxy/proxy.ts';
@@ -90,8 +89,7 @@ export class IngressController implements LifecycleService {
     await state.watchSecrets(ingresses.filter((row) => isServed(row, state.classes())).flatMap(authSecretsOf), signal);
     const services = state.services(namespace);
     const own = services.find(({ metadata }) => metadata.name === service);
-    const httpsPorts = httpsPortsOf(own);
-    const ingress = planIngressFrontend(ingresses, state.classes(), state.view, ports, httpsPorts, this.#certificate);
+    const ingress = planIngressFrontend(ingresses, state.classes(), state.view, ports, own, this.#certificate);
     const plans = others.map((source) => source.plan(state.view, services));
     const model: ProxyModel = { frontends: [ingress.frontend, ...plans.flatMap(({ frontends }) => frontends)] };
     const backends = [...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service]));

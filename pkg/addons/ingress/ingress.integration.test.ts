@@ -169,6 +169,13 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     expect(rig.events).toEqual([]);
   });
 
+  test('an Ingress that changes to a missing class gets an event', async () => {
+    ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
+    await rig.until('an address', () => rig.object(ingresses, 'shop', 'shop')?.status.loadBalancer !== undefined);
+    rig.server.change(ingresses, 'shop/shop', (old) => ({ ...old, spec: { ...old.spec, ingressClassName: 'kong' } }));
+    await rig.until('an event', () => rig.events.some((event) => event.includes('IngressClass kong does not exist')));
+  });
+
   test('proxies WebSocket upgrades and gRPC with HTTP/2 trailers', async () => {
     await rig.serveGrpc('shop', 'greeter');
     const rules = [rule('shop.example.com', row('/', 'web')), rule('grpc.example.com', row('/', 'greeter'))];

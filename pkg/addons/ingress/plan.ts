@@ -1,8 +1,12 @@
 import { ingressControllerName, isServed, requestedClass, servingClass } from '../../api/ingress-classes.ts';
+import { sameJson } from '../../base/same-json.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
+import { httpsPortsOf } from './cluster/https-ports.ts';
+import { ingressAddresses } from './cluster/write-status.ts';
 import { planIngresses, type IngressProblem } from './ingress/plan-ingresses.ts';
-import type { Certificate, Frontend, HttpsPorts } from './model.ts';
+import type { Certificate, Frontend } from './model.ts';
 import type { IngressPorts } from './ingress/auth-annotations.ts';
 
 export interface IngressFrontend {
@@ -11,10 +15,15 @@ export interface IngressFrontend {
   readonly faults: readonly IngressProblem[];
 }
 
-/** An address shows that a controller serves the Ingress, whatever its class. */
-function classProblems(ingress: Ingress, classes: readonly IngressClass[]): readonly IngressProblem[] {
-  const hasAddress = (ingress.status?.loadBalancer?.ingress ?? []).length > 0;
-  if (hasAddress || servingClass(ingress, classes) !== undefined) return [];
+/** A foreign address shows that another controller serves the Ingress, whatever its class. */
+function classProblems(
+  ingress: Ingress,
+  classes: readonly IngressClass[],
+  service: Service | undefined,
+): readonly IngressProblem[] {
+  if (servingClass(ingress, classes) !== undefined) return [];
+  const addresses = ingress.status?.loadBalancer?.ingress ?? [];
+  if (addresses.length > 0 && !sameJson(addresses, ingressAddresses(service))) return [];
   const wanted = requestedClass(ingress);
   const names = classes.map(({ metadata }) => metadata.name).sort();
   const choose = `set ingressClassName to ${names.join(' or ') || 'the class of an ingress controller'}`;
@@ -25,17 +34,22 @@ function classProblems(ingress: Ingress, classes: readonly IngressClass[]): read
   return [{ ingress, reason: 'IngressClassNotFound', message }];
 }
 
-/** The frontend that all Ingresses share. `fallback` is the default certificate. */
+/** The frontend that all Ingresses share. `service` is the proxy's, and `fallback` is the default certificate. */
 export function planIngressFrontend(
   ingresses: readonly Ingress[],
   classes: readonly IngressClass[],
   view: ClusterView,
   ports: IngressPorts,
-  httpsPorts: HttpsPorts,
+  service: Service | undefined,
   fallback: Certificate | undefined,
 ): IngressFrontend {
   const served = ingresses.filter((ingress) => isServed(ingress, classes));
-  const { routes, certificates, clientCas, streams, faults } = planIngresses(served, view, ports, httpsPorts);
+  const { routes, certificates, clientCas, streams, faults } = planIngresses(
+    served,
+    view,
+    ports,
+    httpsPortsOf(service),
+  );
   const all = [...(fallback === undefined ? [] : [fallback]), ...certificates];
   const https = { port: ports.https, certificates: all, clientCas, ...(streams.length > 0 && { streams }) };
   const frontend: Frontend = {
@@ -45,5 +59,5 @@ export function planIngressFrontend(
     kind: 'ingress',
     sections: [{ hostname: '', routes }],
   };
-  return { frontend, served, faults: [...faults, ...ingresses.flatMap((row) => classProblems(row, classes))] };
+  return { frontend, served, faults: [...faults, ...ingresses.flatMap((row) => classProblems(row, classes, service))] };
 }

@@ -76,6 +76,33 @@ spec:
   await kubectl('delete', 'volumesnapshot/before-upgrade', 'pod/data', 'pvc/data');
 });
 
+test("manifests with k3d's classes work", async () => {
+  await apply(blockOf('docs/migrating.md', 'kind: IngressClass'));
+  await apply(blockOf('docs/migrating.md', 'kind: StorageClass'));
+  await apply(`apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: k3d}
+spec: {storageClassName: local-path, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: k3d, labels: {run: k3d}}
+spec:
+  terminationGracePeriodSeconds: 0
+  containers: [{name: main, image: busybox, command: [sleep, "3600"], volumeMounts: [{name: v, mountPath: /v}]}]
+  volumes: [{name: v, persistentVolumeClaim: {claimName: k3d}}]
+`);
+  await kubectl('create', 'ingress', 'k3d', '--class=traefik', '--rule=k3d.test/=k3d:80');
+  await readyPods('run=k3d', 1);
+  await eventually(
+    'the Ingress has an address',
+    () => kubectl('get', 'ingress', 'k3d', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
+    (ip) => ip !== '',
+  );
+  await kubectl('delete', 'ingress/k3d', 'pod/k3d', 'pvc/k3d');
+  await kubectl('delete', 'ingressclass/traefik', 'storageclass/local-path');
+});
+
 test('the VerticalPodAutoscaler is installed', async () => {
   const [, file = ''] = blockOf('docs/reference/clusters.md', 'vpa.yaml').trim().split(' -f ');
   expect(await run(blockOf('docs/reference/clusters.md', 'vpa.yaml'))).toContain('created');

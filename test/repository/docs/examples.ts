@@ -89,6 +89,8 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/migrating.md': {
     'coxswain kind --install': kind,
     'kind create cluster --name dev': kind,
+    'kind: IngressClass': running,
+    'kind: StorageClass': running,
     '@main\n  with:': { reason: 'needs GitHub Actions; the workflow uses the same inputs' },
     '@main # instead': { reason: 'needs GitHub Actions; the workflow uses the action' },
   },

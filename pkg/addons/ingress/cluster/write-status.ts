@@ -14,6 +14,12 @@ export interface StatusRow {
   readonly status: object;
 }
 
+/** Returns a Service's addresses as they appear in the status of an Ingress. */
+export function ingressAddresses(service: Service | undefined): readonly IngressLoadBalancerIngress[] {
+  const addresses = service === undefined ? [] : addressesOf(service);
+  return addresses.map(({ type, value }) => (type === 'Hostname' ? { hostname: value } : { ip: value }));
+}
+
 /** Writes the Service's addresses into the served Ingresses, and removes them from the others. */
 export async function writeIngresses(
   client: ApiClient,
@@ -22,10 +28,7 @@ export async function writeIngresses(
   service: Service | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  const addresses = service === undefined ? [] : addressesOf(service);
-  const ingress = addresses.map(
-    ({ type, value }): IngressLoadBalancerIngress => (type === 'Hostname' ? { hostname: value } : { ip: value }),
-  );
+  const ingress = ingressAddresses(service);
   if (ingress.length === 0) return;
   const rows = all
     .filter((object) => served.has(object) !== sameJson(object.status?.loadBalancer?.ingress, ingress))

@@ -38,7 +38,7 @@ export function crossOrigin(values: AnnotationValues): readonly Action[] {
 
 function snippetHeader(on: Side, name: string, text: string, adds?: 'always' | 'on-success'): Action {
   const annotation = 'configuration-snippet';
-  if (!/^[\w-]+$/.test(name) || /^(?:content-length|transfer-encoding)$/i.test(name)) {
+  if (!/^\w[\w-]*$/.test(name) || /^(?:content-length|transfer-encoding)$/i.test(name)) {
     throw new InvalidAnnotation(annotation, `the header "${name}" cannot be changed`);
   }
   if (text === '' && adds === undefined) return { kind: 'remove-header', on, name };

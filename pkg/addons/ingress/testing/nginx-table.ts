@@ -396,6 +396,7 @@ const rejected: readonly Row[] = [
   }),
   ['configuration-snippet', 'if ($arg_a) { add_header A b; }'],
   ['configuration-snippet', 'add_header A b'],
+  ['configuration-snippet', 'more_set_headers -s 404 "A: b";'],
   ['configuration-snippet', 'proxy_set_header Content-Length 0;'],
   ['configuration-snippet', `more_set_headers "${injected}: b";`],
 ].map(([name = '', value = '']) => ({
