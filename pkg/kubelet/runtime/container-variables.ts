@@ -128,14 +128,11 @@ async function fileValue(
   { readFile, version }: EnvFiles,
 ): Promise<string | undefined> {
   const text = await readFile(volumeName, path);
-  const value = text === undefined ? undefined : envFileValue(text, key, version);
+  // As upstream, `optional` covers only the key.
+  if (text === undefined) throw new KubeletError('configError', `file "${path}" not found in volume "${volumeName}"`);
+  const value = envFileValue(text, key, version);
   // Before 1.38, an empty value counts as a missing key.
   if (value !== undefined && (value !== '' || isAtLeast(version, '1.38'))) return value;
   if (optional === true) return undefined;
-  throw new KubeletError(
-    'configError',
-    text === undefined
-      ? `file "${path}" not found in volume "${volumeName}"`
-      : `couldn't find key ${key} in file "${path}" of volume "${volumeName}"`,
-  );
+  throw new KubeletError('configError', `couldn't find key ${key} in file "${path}" of volume "${volumeName}"`);
 }

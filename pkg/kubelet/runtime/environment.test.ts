@@ -38,12 +38,12 @@ testWith(linux)('a value comes from a file that an earlier container wrote', asy
   expect(await variables('link', 'PORT')).toEqual({ A: '80' });
 });
 
-testWith(linux)('a missing file or key blocks the container, unless it is optional', async () => {
+testWith(linux)('a missing file or key blocks the container, and only the key can be optional', async () => {
   await expect(variables('app.env', 'HOST')).rejects.toThrow('couldn\'t find key HOST in file "app.env"');
   await expect(variables('none', 'PORT')).rejects.toThrow('file "none" not found in volume "config"');
   await expect(variables('app.env', 'PORT', true, 'other')).rejects.toThrow('no container mounts the volume "other"');
   expect(await variables('app.env', 'HOST', true)).toEqual({});
-  expect(await variables('none', 'PORT', true)).toEqual({});
+  await expect(variables('none', 'PORT', true)).rejects.toThrow('file "none" not found');
 });
 
 testWith(linux)('an empty value counts as a missing key before 1.38', async () => {

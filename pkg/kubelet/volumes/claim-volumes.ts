@@ -133,7 +133,8 @@ export class ClaimVolumes {
         await this.#deps.sizes.add(pod, { claim, path: found, ...(hasFileSystem ? { device: local.path } : {}) });
       return found;
     }
-    if (nfs !== undefined) return this.nfs(pod, name, { ...nfs, readOnly: nfs.readOnly || use.readOnly }, mountOptions);
+    // As upstream, the `readOnly` of an NFS PersistentVolume has no effect.
+    if (nfs !== undefined) return this.nfs(pod, name, { ...nfs, readOnly: use.readOnly }, mountOptions);
     const source = persistentSource(volume, claim, use.readOnly);
     if (source !== undefined) return this.#deps.csi.setUp(pod, { ...source, seLinuxLabel }, use);
     throw new KubeletError(

@@ -202,6 +202,15 @@ describe('a PersistentVolume', () => {
   const v = { persistentVolumeClaim: { claimName: 'c', readOnly: true } };
   const spec = { nfs: { server: 's', path: '/' }, mountOptions: ['hard'], claimRef: { uid: 'c' } };
 
+  test.each([
+    [true, false, ['hard', 'ro']],
+    [false, true, ['hard']],
+  ])('of NFS follows readOnly: %s of its claim, and not its own %s', async (ofClaim, ofVolume, options) => {
+    persistentVolume = { metadata: { name: 'pv' }, spec: { ...spec, nfs: { ...spec.nfs, readOnly: ofVolume } } };
+    await setUp(podOf({ v: { persistentVolumeClaim: { claimName: 'c', readOnly: ofClaim } } }));
+    expect(mounted).toEqual([['s:/', expect.any(String), options]]);
+  });
+
   test('is mounted under its own name, with the options and the group of its annotations', async () => {
     const annotations = { 'volume.beta.kubernetes.io/mount-options': 'soft,,ro', 'pv.beta.kubernetes.io/gid': '7' };
     persistentVolume = { metadata: { name: 'pv', annotations }, spec };
