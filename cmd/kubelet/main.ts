@@ -23,6 +23,7 @@ import type { AuthConfig } from '../../pkg/generated/grpc/cri.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
 import { SystemdUnits } from '../../pkg/kubelet/cgroups/systemd-units.ts';
 import { CommandShell } from '../../pkg/kubelet/contracts/command-shell.ts';
+import { sharedKernelSettings, sharedKernelVariable } from '../../pkg/kubelet/contracts/shared-kernel.ts';
 import { readConfigFiles } from '../../pkg/kubelet/settings/config-files.ts';
 import type { KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 import { Iptables } from '../../pkg/iptables/iptables.ts';
@@ -62,7 +63,7 @@ import { countOpenFiles } from '../../pkg/kubelet/host/open-files.ts';
 import { SystemCgroups } from '../../pkg/kubelet/host/system-cgroups.ts';
 import { ProcessGroups } from '../../pkg/kubelet/cgroups/process-groups.ts';
 import { readMissingCapabilities } from '../../pkg/cri/client/capabilities.ts';
-import { countMappedIds } from '../../pkg/kubelet/pod/unenforced-settings.ts';
+import { countMappedIds } from '../../pkg/kubelet/pod/unmapped-ids.ts';
 import { podDefaults } from '../../pkg/api/kinds/core/pod-defaults.ts';
 import { subordinateIds } from '../../pkg/kubelet/runtime/id-ranges.ts';
 import { kubeletServices } from '../../pkg/kubelet/kubelet-services.ts';
@@ -205,7 +206,8 @@ function readSettings(options: Options, logger: Logger): KubeletSettings {
   const ofFlags = checkFlags(options);
   const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
   if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
-  const { settings, warnings } = settingsOfNode(options, fields);
+  const defaults = process.env[sharedKernelVariable] === undefined ? {} : sharedKernelSettings;
+  const { settings, warnings } = settingsOfNode(options, { ...defaults, ...fields });
   for (const warning of [...ofFlags, ...warnings, ...fieldsOutsideLimits(fields)])
     logger.warn({ warning }, 'configuration');
   return settings;
@@ -248,6 +250,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     ...thisHost(options, config, node.name, logger),
     settings: config,
     fastTimers: options.bool('fast-timers'),
+    substitutesRoot: options.bool('substitute-root'),
     metricsFormat,
     seLinux: await seLinuxLabels(config),
     identity: node,

@@ -91,6 +91,12 @@ export const kubeletOptions: OptionTable = {
       description: 'Coxswain only: shorten back-offs, the delays of probes, and unused grace periods.',
     },
     {
+      name: 'substitute-root',
+      type: 'bool',
+      description:
+        'Coxswain only: on a node without subordinate IDs, run containers as root whatever user they ask for.',
+    },
+    {
       name: 'image-credential-provider-config',
       type: 'string',
       default: '',

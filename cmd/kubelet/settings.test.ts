@@ -19,7 +19,7 @@ test('a boolean flag needs no value, even before another flag', () => {
   const { source, failSwapOn } = read('--rotate-certificates --fail-swap-on --anonymous-auth=false --v=2').settings;
   expect([source['rotateCertificates'], failSwapOn]).toEqual([true, true]);
   expect(source['authentication']).toMatchObject({ anonymous: { enabled: false } });
-  expect(read('').settings.failSwapOn).toBe(false);
+  expect(read('--fail-swap-on=false').settings.failSwapOn).toBe(false);
 });
 
 test('a misspelled gate is an error, but only a warning in the file of an existing node', () => {

@@ -14,13 +14,14 @@ beforeEach(async () => {
   rig = new KubeletRig();
   // A quarter of the memory.
   rig.swapBytes = 2 ** 30;
+  rig.settings = { failSwapOn: false };
   await rig.prepare();
 });
 afterEach(async () => {
   await rig.end();
 });
 
-const limited = { memorySwap: { swapBehavior: 'LimitedSwap' } };
+const limited = { failSwapOn: false, failCgroupV1: false, memorySwap: { swapBehavior: 'LimitedSwap' } };
 const sized = (request: string, cpu = '100m'): Container => ({
   name: 'web',
   image: 'busybox:1',
@@ -36,8 +37,8 @@ async function run(name: string, container: Container): Promise<void> {
   await rig.until(`${name} is ready`, () => rig.isReady(name));
 }
 
-test('with failSwapOn, the kubelet does not start on a host with swap', () => {
-  rig.settings = { failSwapOn: true };
+test('by default, the kubelet does not start on a host with swap', () => {
+  rig.settings = {};
   expect(() => rig.startKubelet()).toThrow(
     'running with swap on is not supported, please disable swap or set --fail-swap-on flag to false',
   );

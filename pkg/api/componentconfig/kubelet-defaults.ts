@@ -70,7 +70,7 @@ export const configDefaults: JsonObject = {
   iptablesDropBit: 15,
   // Upstream defaults to true. Nodes with swap have worked without this field since Coxswain 1.36.0, and containers
   // do not use swap.
-  failSwapOn: false,
+  failSwapOn: true,
   memorySwap: {},
   containerLogMaxSize: '10Mi',
   containerLogMaxFiles: 5,
@@ -93,6 +93,6 @@ export const configDefaults: JsonObject = {
   registerNode: true,
   localStorageCapacityIsolation: true,
   containerRuntimeEndpoint: 'unix:///run/containerd/containerd.sock',
-  failCgroupV1: false,
+  failCgroupV1: true,
   userNamespaces: { idsPerPod: idsPerPodUnit },
 };

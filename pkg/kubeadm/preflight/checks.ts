@@ -133,7 +133,11 @@ const swap: Check = {
   sendRequest: async ({ files }) => {
     const lines = ((await files.readIfExists('/proc/swaps')) ?? '').trim().split('\n');
     return lines.length > 1
-      ? { warnings: ['swap is enabled: pods may slow down before they are evicted; disable it with "swapoff -a"'] }
+      ? {
+          warnings: [
+            'swap is enabled, so the kubelet on a server fails to start: run "swapoff -a", or set failSwapOn to false',
+          ],
+        }
       : {};
   },
 };

@@ -40,3 +40,24 @@ test.each([
 ])('rejects %j with the image user %j', (context, image, message) => {
   expect(() => securityWith(context, image)).toThrow(message);
 });
+
+describe('capabilities', () => {
+  function granted(capabilities: object): unknown {
+    const container = { name: 'app', securityContext: { capabilities } };
+    const rules = { seccompRoot: '', seccompDefault: false, missingCapabilities: ['SYS_BOOT', 'SYS_TIME'] };
+    return containerSecurity(webPod({ containers: [container] }), container, { uid: 0, username: '' }, rules)
+      .capabilities;
+  }
+
+  test('a name keeps the prefix CAP_, with which containerd ignores it', () => {
+    expect(granted({ add: ['CAP_SYS_ADMIN', 'CAP_SYS_TIME'], drop: ['CAP_KILL'] })).toEqual({
+      add_capabilities: ['CAP_SYS_ADMIN', 'CAP_SYS_TIME'],
+      drop_capabilities: ['CAP_KILL'],
+    });
+  });
+
+  test('a container that adds one that the node lacks does not start', () => {
+    expect(() => granted({ add: ['NET_ADMIN', 'SYS_TIME', 'sys_boot'] })).toThrow('cannot add SYS_BOOT, SYS_TIME:');
+    expect(() => granted({ add: ['SYS_TIME'], drop: ['SYS_TIME'] })).not.toThrow();
+  });
+});

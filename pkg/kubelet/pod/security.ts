@@ -4,6 +4,7 @@ import { KubeletError } from '../contracts/kubelet-error.ts';
 import { formatPod } from '../contracts/labels.ts';
 import { latestContainer, type PodRuntimeState } from './runtime-state.ts';
 import { namespaceOptions, seccompProfile, supplementalGroups } from './sandbox-config.ts';
+import { assertMappedIds, type IdRules } from './unmapped-ids.ts';
 
 /** Parts of /proc and /sys that are hidden from or read-only for unprivileged containers. */
 const maskedPaths = [
@@ -26,14 +27,14 @@ export const appArmorAnnotationPrefix = 'container.apparmor.security.beta.kubern
 const uidMax = 2 ** 31 - 1;
 
 /** Node-level security settings. */
-export interface SecurityRules {
+export interface SecurityRules extends IdRules {
   /** The directory of Localhost seccomp profiles. */
   readonly seccompRoot: string;
   /** Whether containers without a profile get the runtime's own. */
   readonly seccompDefault: boolean;
   /** Paths to mask that exist only on some hosts. */
   readonly hostMaskedPaths?: readonly string[];
-  /** The capabilities that the node lacks. A container that asked the runtime for one would not start. */
+  /** The capabilities that the node itself lacks. */
   readonly missingCapabilities?: readonly string[] | undefined;
 }
 
@@ -45,14 +46,15 @@ export interface ImageUser {
 
 /**
  * Returns the CRI security context of one container; its own settings override the pod's. Throws `configError` if
- * runAsNonRoot is violated.
+ * runAsNonRoot is violated, or if the node lacks one of the container's IDs or capabilities.
  */
 export function containerSecurity(
   pod: Pod,
   container: Container,
   image: ImageUser,
-  { seccompRoot, seccompDefault, hostMaskedPaths = [], missingCapabilities = [] }: SecurityRules,
+  rules: SecurityRules,
 ): LinuxContainerSecurityContext {
+  const { seccompRoot, seccompDefault, hostMaskedPaths = [], missingCapabilities = [] } = rules;
   const own = container.securityContext;
   const whole = pod.spec.securityContext;
   const runAsUser = own?.runAsUser ?? whole?.runAsUser;
@@ -60,7 +62,9 @@ export function containerSecurity(
   if (own?.runAsNonRoot ?? whole?.runAsNonRoot) assertNotRoot(pod, container, runAsUser, image);
   const privileged = own?.privileged === true;
   const unmasked = own?.procMount === 'Unmasked' || privileged;
-  return {
+  const { add = [], drop = [] } = own?.capabilities ?? {};
+  if (!privileged) assertCapabilities(add, drop, missingCapabilities);
+  const security: LinuxContainerSecurityContext = {
     namespace_options: namespaceOptions(pod),
     privileged,
     readonly_rootfs: own?.readOnlyRootFilesystem === true,
@@ -76,16 +80,13 @@ export function containerSecurity(
       seLinuxOptions: own?.seLinuxOptions ?? whole?.seLinuxOptions,
     }),
     ...supplementalGroups(pod),
-    capabilities: {
-      add_capabilities: capabilities(own?.capabilities?.add).filter(
-        (name) => !missingCapabilities.includes(name.toUpperCase()),
-      ),
-      drop_capabilities: capabilities(own?.capabilities?.drop),
-    },
+    capabilities: { add_capabilities: add, drop_capabilities: drop },
     ...(runAsUser === undefined ? imageUser(image) : { run_as_user: { value: runAsUser } }),
     ...(runAsGroup === undefined ? {} : { run_as_group: { value: runAsGroup } }),
     ...(unmasked ? {} : { masked_paths: [...maskedPaths, ...hostMaskedPaths], readonly_paths: readonlyPaths }),
   };
+  assertMappedIds(pod, security, rules);
+  return security;
 }
 
 /**
@@ -141,9 +142,16 @@ function imageUser(image: ImageUser): Partial<LinuxContainerSecurityContext> {
   return { run_as_user: { value: image.uid ?? 0 } };
 }
 
-/** Returns the names as the runtime expects them. */
-export function capabilities(names: readonly string[] | undefined): readonly string[] {
-  return (names ?? []).map((name) => name.replace(/^CAP_/i, ''));
+/** The runtime would fail too, but with "operation not permitted" and no name. */
+function assertCapabilities(add: readonly string[], drop: readonly string[], missing: readonly string[]): void {
+  const isIn = (names: readonly string[], wanted: string): boolean =>
+    names.some((name) => name.toUpperCase() === wanted);
+  const unavailable = missing.filter((name) => isIn(add, name) && !isIn(drop, name));
+  if (unavailable.length === 0) return;
+  throw new KubeletError(
+    'configError',
+    `cannot add ${unavailable.join(', ')}: the node itself lacks that. Remove it from capabilities.add, or grant it to the container in which the cluster runs`,
+  );
 }
 
 function assertNotRoot(pod: Pod, container: Container, runAsUser: number | undefined, image: ImageUser): void {

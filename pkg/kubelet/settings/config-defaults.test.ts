@@ -60,3 +60,8 @@ test('evictionHard replaces all defaults unless merging is enabled', () => {
     'memory.available': '100Mi',
   });
 });
+
+test('as upstream, the kubelet refuses swap by default, and cgroup v1 from 1.35 on', () => {
+  expect(settingsFrom({}, '1.34')).toMatchObject({ failSwapOn: true, failCgroupV1: false });
+  expect(settingsFrom({}, '1.35')).toMatchObject({ failSwapOn: true, failCgroupV1: true });
+});

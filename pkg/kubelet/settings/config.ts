@@ -144,7 +144,9 @@ export function settingsFrom(
     if (rejection !== undefined) throw invalidField(name, rejection);
   }
   const features = kubeletFeatures(new Reader({ ...fields, ...ofFlags }).map('featureGates'), version);
-  const ofFile = features.atLeast('1.37') ? withoutDefaultThrottling(fields) : withDefaults(fields);
+  // Upstream refuses cgroup v1 by default since 1.35.
+  const given = features.atLeast('1.35') ? fields : { failCgroupV1: false, ...fields };
+  const ofFile = features.atLeast('1.37') ? withoutDefaultThrottling(given) : withDefaults(given);
   const { authentication = {}, authorization = {} } = ofFlags;
   // A flag sets one member of these two fields, and replaces any other field.
   const access = { authentication: ofFile['authentication'], authorization: ofFile['authorization'] };

@@ -54,6 +54,8 @@ export interface KubeletDeps extends ServiceDependencies {
   readonly subordinateIds: () => Promise<IdRange | undefined>;
   /** The number of user IDs, starting at 0, that exist in the kubelet's user namespace. */
   readonly mappedIds?: number | undefined;
+  /** Whether a node with a single ID runs containers as root whatever user they ask for. */
+  readonly substitutesRoot?: boolean;
   /** The capabilities that the node itself lacks, as it can in a container. */
   readonly missingCapabilities?: readonly string[] | undefined;
   readonly cri: ContainerRuntime;

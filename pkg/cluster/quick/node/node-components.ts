@@ -13,6 +13,7 @@ import { nodeAddresses } from '../../../kubelet/host/host-info.ts';
 import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
 import { argsOf, type ComponentArg } from '../../config/component-settings.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
+import { sharedKernelSettings } from '../../../kubelet/contracts/shared-kernel.ts';
 import { sharedDiskSettings } from '../../config/shared-disk.ts';
 import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
 import { nodeCapabilities } from '../../host/node-capabilities.ts';
@@ -44,7 +45,11 @@ export function nodeAddress(family: IpFamily = 'IPv4'): string {
 /** Writes the kubelet's configuration. The kubelet accepts client certificates that this CA has signed. */
 export async function configureNode(authorityPem: string, { services }: ClusterRanges): Promise<void> {
   const cluster = completeCluster({ networking: { serviceSubnet: services.join() } });
-  const settings = kubeletConfiguration(cluster, { ...sharedDiskSettings, rotateCertificates: false });
+  const settings = kubeletConfiguration(cluster, {
+    ...sharedDiskSettings,
+    ...sharedKernelSettings,
+    rotateCertificates: false,
+  });
   const files = new NodeFiles();
   const own = instanceConfiguration(settings, { criSocket: defaultCriSocket }, files);
   await Promise.all([
