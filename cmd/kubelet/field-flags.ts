@@ -118,7 +118,7 @@ const resources: readonly FieldFlag[] = [
   ['reserved-cpus', 'string', 'reservedSystemCPUs', 'CPUs for the system and the kubelet, as 0-1,4.'],
   ['reserved-memory', 'memory', 'reservedMemory', 'Reserved memory by NUMA node, as 0:memory=1Gi;1:memory=2Gi.'],
   ['enforce-node-allocatable', 'list', 'enforceNodeAllocatable', 'Enforce node allocatable limits: pods or none.'],
-  ['cgroups-per-qos', 'bool', 'cgroupsPerQOS', 'Create cgroups for pods. Without them, no limit is enforced.'],
+  ['cgroups-per-qos', 'bool', 'cgroupsPerQOS', 'Create cgroups for pods. Without them, CPU limits are not enforced.'],
   ['cgroup-driver', 'string', 'cgroupDriver', 'cgroupfs or systemd, if the runtime does not report its driver.'],
   ['cgroup-root', 'string', 'cgroupRoot', 'Parent of the cgroups of pods.'],
   ['cpu-cfs-quota', 'bool', 'cpuCFSQuota', 'Enforce CPU limits.'],

@@ -61,7 +61,7 @@ import { hostCpus } from '../../pkg/kubelet/pinning/host-cpus.ts';
 import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
 import { countOpenFiles } from '../../pkg/kubelet/host/open-files.ts';
 import { SystemCgroups } from '../../pkg/kubelet/host/system-cgroups.ts';
-import { ProcessGroups } from '../../pkg/kubelet/cgroups/process-groups.ts';
+import { ProcessGroups, systemPaths } from '../../pkg/kubelet/cgroups/process-groups.ts';
 import { readMissingCapabilities } from '../../pkg/cri/client/capabilities.ts';
 import { countMappedIds } from '../../pkg/kubelet/pod/unmapped-ids.ts';
 import { podDefaults } from '../../pkg/api/kinds/core/pod-defaults.ts';
@@ -85,6 +85,7 @@ type HostDeps = Pick<
   | 'cpus'
   | 'numaNodes'
   | 'cgroups'
+  | 'processPaths'
   | 'mappedIds'
   | 'missingCapabilities'
   | 'sendSignal'
@@ -178,6 +179,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     cpus: () => hostCpus(),
     numaNodes: () => numaNodes(hostInfo.memoryBytes),
     cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock()),
+    processPaths: config.cgroupsPerQos ? undefined : systemPaths,
     mappedIds: config.features.enabled('KubeletInUserNamespace')
       ? countMappedIds(readFileSync('/proc/self/uid_map', 'utf8'))
       : undefined,

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { savedAtFile } from './contracts/restored-node.ts';
 import { attempt } from '../base/errors.ts';
 import { CertificateSources } from './certificates/certificate-sources.ts';
+import { MemoryLimiter } from './cgroups/memory-limiter.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { assertUsableCgroups, assertUsableSwap } from './cgroups/usable-cgroups.ts';
 import { ApiPods } from './cluster/api-pods.ts';
@@ -20,7 +21,7 @@ import { swapCapacityBytes } from './host/host-info.ts';
 import { NodeAgent } from './node/node-agent.ts';
 import { reserved } from './node/node-settings.ts';
 import { keptMemoryBytes, nodeResources, podsMemoryBytes } from './node/node-status.ts';
-import { ReplacedContainers } from './observed/replaced-containers.ts';
+import { ContainerMarks } from './observed/container-marks.ts';
 import { RuntimeCache } from './observed/runtime-cache.ts';
 import { fixedResources } from './pinning/pinning-settings.ts';
 import { AllocationFiles } from './placement/allocation-files.ts';
@@ -113,6 +114,8 @@ function layGround({ clock, logger, settings, connect }: KubeletDeps): Ground {
 interface Observed extends Ground {
   readonly cgroups: PodCgroups;
   readonly cache: RuntimeCache;
+  /** Undefined if the node has cgroups. */
+  readonly oomKilled: ContainerMarks | undefined;
   readonly prober: Prober;
   readonly pressures: PressureWatch;
   readonly shutdownState: ShutdownState;
@@ -155,8 +158,9 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
     },
     clock,
   );
-  const replaced = new ReplacedContainers(rootDir);
-  const cache = new RuntimeCache({ cri, clock, logger, replaced, onChange: triggers.syncSoon });
+  const replaced = new ContainerMarks(rootDir, 'replaced');
+  const oomKilled = deps.processPaths && new ContainerMarks(rootDir, 'oom-killed');
+  const cache = new RuntimeCache({ cri, clock, logger, replaced, oomKilled, onChange: triggers.syncSoon });
   const hostIp = (): string => addresses[0] ?? '127.0.0.1';
   const prober = new Prober({
     ...deps,
@@ -176,7 +180,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
     isShuttingDown: () => shutdownState.isShuttingDown,
     onReadiness: triggers.syncAllSoon,
   });
-  return { ...below, cgroups, cache, prober, pressures, shutdownState, agent };
+  return { ...below, cgroups, cache, oomKilled, prober, pressures, shutdownState, agent };
 }
 
 /** Whether every pod source has synced. Only then can unknown pods be removed and their devices freed. */
@@ -447,6 +451,8 @@ export interface KubeletParts extends WithWorkers {
   readonly guard: NodeGuard;
   readonly allocationFiles: AllocationFiles;
   readonly housekeeping: Housekeeping;
+  /** Undefined if the node has cgroups. */
+  readonly memoryLimiter: MemoryLimiter | undefined;
 }
 
 function makeTop(deps: KubeletDeps, below: WithWorkers): KubeletParts {
@@ -474,7 +480,20 @@ function makeTop(deps: KubeletDeps, below: WithWorkers): KubeletParts {
     complete: () => areAllPodsKnown(below),
     images: imageCollector,
   });
-  return { ...below, session, rollback, guard, allocationFiles, housekeeping };
+  return { ...below, session, rollback, guard, allocationFiles, housekeeping, memoryLimiter: makeLimiter(deps, below) };
+}
+
+function makeLimiter(deps: KubeletDeps, { records, allocations, oomKilled }: WithGrants): MemoryLimiter | undefined {
+  const { processPaths, settings } = deps;
+  if (processPaths === undefined || oomKilled === undefined) return undefined;
+  return new MemoryLimiter({
+    ...deps,
+    processPaths,
+    records,
+    allocations,
+    killsSingleProcess: settings.singleProcessOomKill,
+    onKilled: (container) => oomKilled.add(container.podUid, container),
+  });
 }
 
 function makeSession(deps: KubeletDeps, below: WithWorkers, connect: ApiSessionDeps['connect']): ApiSession {

@@ -94,6 +94,7 @@ export class Kubelet implements Runnable {
       this.parts.volumes,
       workers,
       housekeeping,
+      ...(this.parts.memoryLimiter === undefined ? [] : [this.parts.memoryLimiter]),
       ...guard.services,
       ...this.#podsApi(),
       ...this.#staticPods(),

@@ -1,25 +1,13 @@
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { FakeProcesses } from '../testing/fake-processes.ts';
 import { ProcessGroups } from './process-groups.ts';
 
-const root = temporaryDirectory('process-groups-');
-const paths = { proc: path.join(root, 'proc'), tasks: path.join(root, 'tasks') };
+const processes = new FakeProcesses(temporaryDirectory('process-groups-'));
+const { paths } = processes;
 
-function addProcess(pid: number, namespace: string, ticks: number, anonymousKb: number): void {
-  const directory = path.join(paths.proc, String(pid));
-  mkdirSync(path.join(directory, 'ns'), { recursive: true });
-  symlinkSync(`mnt:[${namespace}]`, path.join(directory, 'ns/mnt'));
-  writeFileSync(path.join(directory, 'stat'), `${pid} (a) b) S 1 1 1 0 -1 0 7 0 0 0 ${ticks} ${ticks} 0 0 20 0 1\n`);
-  writeFileSync(path.join(directory, 'status'), `RssAnon:\t${anonymousKb} kB\nRssFile:\t900 kB\nRssShmem:\t0 kB\n`);
-}
-
-function addContainer(id: string, podUid: string, pid: number): void {
-  mkdirSync(path.join(paths.tasks, id), { recursive: true });
-  writeFileSync(path.join(paths.tasks, id, 'init.pid'), String(pid));
-  const config = { annotations: { 'io.kubernetes.cri.sandbox-uid': podUid } };
-  writeFileSync(path.join(paths.tasks, id, 'config.json'), JSON.stringify(config));
+function addProcess(pid: number, container: string, ticks: number, anonymousKb: number): void {
+  processes.set(pid, { container, ticks, anonymousKb });
 }
 
 test('usage is the sum over processes, and CPU time does not decrease when one exits', async () => {
@@ -34,7 +22,7 @@ test('usage is the sum over processes, and CPU time does not decrease when one e
     ['c', 'y', 30],
     ['ended', 'x', 40],
   ] as const)
-    addContainer(id, uid, pid);
+    processes.addContainer({ id, podUid: uid, name: id }, pid);
   let nowMs = 0;
   const groups = new ProcessGroups({ monotonicMs: () => nowMs }, paths);
   const used = async (name: string, id?: string): Promise<readonly number[]> => {
@@ -46,7 +34,7 @@ test('usage is the sum over processes, and CPU time does not decrease when one e
   expect(await used('/kubepods')).toEqual([15, 15]);
   expect(await used('/')).toEqual([1015, 1015]);
   await expect(used('/kubepods/burstable/podx', 'ended')).rejects.toThrow('has no processes');
-  rmSync(path.join(paths.proc, '11'), { recursive: true });
+  processes.remove(11);
   nowMs += 1000;
   expect(await used('/kubepods/burstable/podx', 'a')).toEqual([3, 1]);
 });
@@ -61,4 +49,12 @@ test('remembers groups and their limits, although it cannot enforce them', async
   expect(groups.limitsSwap()).toBe(false);
   expect(await groups.remove('/kubepods/poda')).toBe(true);
   expect(groups.exists('/kubepods/poda')).toBe(false);
+});
+
+test('the usage of a container and of its pod counts shared pages once', async () => {
+  for (const pid of [50, 51]) processes.set(pid, { container: 'forks', anonymousKb: 100, proportionalKb: 50 });
+  processes.addContainer({ id: 'forks', podUid: 'z', name: 'forks' }, 50);
+  const groups = new ProcessGroups(new VirtualClock(), paths);
+  expect((await groups.usage('/kubepods/podz', 'forks')).workingSetBytes).toBe(100 * 1024);
+  expect((await groups.usage('/kubepods/podz')).workingSetBytes).toBe(100 * 1024);
 });

@@ -6,6 +6,7 @@ import type { Pressures } from '../host/pressure.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupLimits, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import { figure, type CgroupUsage } from './cgroup-usage.ts';
+import { proportionalBytes } from './process-memory.ts';
 import { readHostSwap, type SwapUsage } from './swap-usage.ts';
 import type { ManagedCgroups } from './systemd-cgroups.ts';
 
@@ -14,11 +15,16 @@ export interface ProcessPaths {
   /** containerd has a directory here for each container, with its OCI configuration and the ID of its first process. */
   readonly tasks: string;
 }
-const systemPaths: ProcessPaths = { proc: '/proc', tasks: '/run/containerd/io.containerd.runtime.v2.task/k8s.io' };
+export const systemPaths: ProcessPaths = {
+  proc: '/proc',
+  tasks: '/run/containerd/io.containerd.runtime.v2.task/k8s.io',
+};
 
 export interface ContainerProcesses {
   readonly id: string;
   readonly podUid: string;
+  /** Empty for a sandbox. */
+  readonly name: string;
   readonly pids: readonly number[];
 }
 
@@ -39,8 +45,10 @@ export function containerProcesses({ proc, tasks }: ProcessPaths = systemPaths):
   return (attempt(() => readdirSync(tasks)) ?? []).flatMap((id) => {
     const read = (name: string): string => attempt(() => readFileSync(path.join(tasks, id, name), 'utf8')) ?? '';
     const pids = members.get(namespaceOf(Number(read('init.pid'))));
-    const podUid = /"io\.kubernetes\.cri\.sandbox-uid": *"([^"]+)"/.exec(read('config.json'))?.[1];
-    return pids === undefined || podUid === undefined ? [] : [{ id, podUid, pids }];
+    const config = read('config.json');
+    const podUid = /"io\.kubernetes\.cri\.sandbox-uid": *"([^"]+)"/.exec(config)?.[1];
+    const name = /"io\.kubernetes\.cri\.container-name": *"([^"]+)"/.exec(config)?.[1] ?? '';
+    return pids === undefined || podUid === undefined ? [] : [{ id, podUid, name, pids }];
   });
 }
 
@@ -61,8 +69,8 @@ interface Figures extends CgroupUsage {
 }
 
 /**
- * Stands in for cgroups on a node that cannot create any (cgroupsPerQOS: false). It enforces nothing, and measures
- * usage by adding up processes. Their page cache is not counted.
+ * Stands in for cgroups on a node that cannot create any (cgroupsPerQOS: false). It measures usage by adding up
+ * processes, without their page cache. It enforces nothing, and leaves memory limits to `MemoryLimiter`.
  */
 export class ProcessGroups implements ManagedCgroups {
   readonly present = true;
@@ -132,7 +140,24 @@ export class ProcessGroups implements ManagedCgroups {
     const { last, total } = this.#cpuNs.get(key) ?? { last: 0, total: 0 };
     const cpuNs = total + Math.max(0, usage.cpuNs - last);
     this.#cpuNs.set(key, { last: usage.cpuNs, total: cpuNs });
-    return { ...usage, cpuNs };
+    const memoryBytes = await this.#withoutDoubleCounts(name, containerId, usage.memoryBytes);
+    return {
+      ...usage,
+      cpuNs,
+      memoryBytes,
+      workingSetBytes: memoryBytes,
+      rssBytes: Math.min(usage.rssBytes, memoryBytes),
+    };
+  }
+  /** Counts shared pages once. That is too expensive for the groups above pods, which an idle kubelet reads. */
+  async #withoutDoubleCounts(name: string, containerId: string | undefined, bytes: number): Promise<number> {
+    if (podUidOf(name) === undefined) return bytes;
+    const isShared = ({ podUid, id, pids }: ContainerProcesses): boolean =>
+      podUid === podUidOf(name) && id === (containerId ?? id) && pids.length > 1;
+    if (!this.#containers().some(isShared)) return bytes;
+    let total = 0;
+    for (const pid of this.#members(name, containerId)) total += await proportionalBytes(this.#paths.proc, pid);
+    return Math.min(bytes, total);
   }
   async swap(name: string, containerId?: string): Promise<SwapUsage> {
     if (name === '/') return readHostSwap(`${this.#paths.proc}/meminfo`);

@@ -144,7 +144,7 @@ const limitsCondition = 'LimitsNotEnforced';
 /** This condition exists only on nodes that run, or once ran, without cgroups. */
 function limitsRow({ settings, previous }: NodeStatusInputs): readonly (readonly [string, boolean, string, string])[] {
   if (settings.cgroupsPerQos === false)
-    return [[limitsCondition, true, 'KubeletHasNoCgroups', 'kubelet does not enforce CPU and memory limits']];
+    return [[limitsCondition, true, 'KubeletHasNoCgroups', 'kubelet does not enforce CPU limits']];
   return previous?.conditions?.some(({ type }) => type === limitsCondition) === true
     ? [[limitsCondition, false, 'KubeletHasCgroups', 'kubelet enforces CPU and memory limits']]
     : [];

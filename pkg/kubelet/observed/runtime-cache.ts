@@ -18,7 +18,7 @@ import {
   restartCountAnnotation,
 } from '../contracts/labels.ts';
 import { emptyRuntimeState, type PodRuntimeState, type RuntimeContainer } from '../pod/runtime-state.ts';
-import type { ReplacedContainers } from './replaced-containers.ts';
+import type { ContainerMarks } from './container-marks.ts';
 
 type Runtime = Pick<
   ContainerRuntime,
@@ -85,16 +85,20 @@ export class RuntimeCache implements Runnable {
   /** The last instance of each container that was stopped in order to be replaced, by pod UID and container name. */
   readonly #replaced = new Map<string, Map<string, string>>();
   /** The persisted copy, for the next kubelet. */
-  readonly #replacedOnDisk: Pick<ReplacedContainers, 'add' | 'has'>;
+  readonly #replacedOnDisk: Pick<ContainerMarks, 'add' | 'has'>;
+  readonly #oomKilled: Pick<ContainerMarks, 'has'> | undefined;
   constructor(deps: {
     readonly cri: Runtime;
-    readonly replaced: Pick<ReplacedContainers, 'add' | 'has'>;
+    readonly replaced: Pick<ContainerMarks, 'add' | 'has'>;
+    /** Absent if the node has cgroups, with which the runtime reports the reason itself. */
+    readonly oomKilled?: Pick<ContainerMarks, 'has'> | undefined;
     readonly clock: Clock;
     readonly logger: Logger;
     readonly onChange: (uid: string) => void;
   }) {
     this.#cri = deps.cri;
     this.#replacedOnDisk = deps.replaced;
+    this.#oomKilled = deps.oomKilled;
     this.#clock = deps.clock;
     this.#logger = deps.logger;
     this.#onChange = deps.onChange;
@@ -352,7 +356,7 @@ export class RuntimeCache implements Runnable {
         // A previous kubelet may have started the replacement.
         if (known === undefined && (await this.#replacedOnDisk.has(uid, container))) this.#markReplaced(uid, container);
         try {
-          return await this.#container(container);
+          return await this.#container(uid, container);
         } catch (err) {
           // Keep the mark for the next attempt.
           if (isOutdated) this.#changed.add(container.id);
@@ -383,13 +387,15 @@ export class RuntimeCache implements Runnable {
     return this.#runtimeName;
   }
 
-  async #container(container: Container): Promise<RuntimeContainer | undefined> {
+  async #container(uid: string, container: Container): Promise<RuntimeContainer | undefined> {
     try {
       const status = await this.#cri.containerStatus(container.id);
       const { annotations } = container;
       const message = status.state === 'CONTAINER_EXITED' ? await terminationMessage(status) : '';
+      const isOomKilled = status.exitCode !== 0 && (await this.#oomKilled?.has(uid, container)) === true;
       return {
         ...status,
+        ...(isOomKilled && { reason: 'OOMKilled' }),
         ...(message === '' ? {} : { message: status.message === '' ? message : `${status.message}: ${message}` }),
         sandboxId: container.sandboxId,
         reference: `${await this.#name()}://${container.id}`,

@@ -122,7 +122,10 @@ export class PodResizer {
     }
     const stats = shrinking.length === 0 ? [] : await this.#deps.cri.listContainerStats({ [podUidLabel]: podUid(pod) });
     for (const { container, id, to } of shrinking) {
-      const used = stats.find(({ containerId }) => containerId === id)?.usageBytes;
+      // Without cgroups, the runtime reports no usage.
+      const used =
+        stats.find(({ containerId }) => containerId === id)?.usageBytes ??
+        (await this.#deps.cgroups.usage(pod, id).catch(() => undefined))?.memoryBytes;
       if (used === undefined) problems.push(`missing container "${container.name}" memory usage`);
       else if (used >= to.memoryLimitBytes)
         problems.push(

@@ -15,6 +15,7 @@ import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { ProcessPaths } from '../cgroups/process-groups.ts';
 import type { SliceUnits } from '../cgroups/systemd-units.ts';
 import { settingsFrom } from '../settings/config.ts';
 import { Kubelet } from '../kubelet.ts';
@@ -60,6 +61,9 @@ export class KubeletRig {
   readonly cgroups = new MemoryCgroups();
   /** The systemd slices, if systemd manages the node. */
   slices: SliceUnits | undefined;
+  /** Set for a node without cgroups. */
+  processPaths: ProcessPaths | undefined;
+  onSignal: (pid: number, signal: number) => void = () => undefined;
   /** Set for a node with SELinux. */
   seLinux: SeLinuxLabels | undefined;
   /** Replaces methods of a mounter that does nothing. Read when a kubelet starts. */
@@ -195,7 +199,8 @@ export class KubeletRig {
       logLinksDir: path.join(this.directory, 'links'),
       cgroups: this.cgroups,
       slices: this.slices,
-      sendSignal: () => undefined,
+      processPaths: this.processPaths,
+      sendSignal: (pid, signal) => this.onSignal(pid, signal),
       ignoresSignal: () => Promise.resolve(false),
       hasExited: async (pid) => this.exitedPids.has(pid),
       listeningPorts: async () => new Set(),

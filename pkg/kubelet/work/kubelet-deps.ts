@@ -9,6 +9,7 @@ import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { EventClient } from '../../cri/client/event-client.ts';
 import type { PullClient } from '../../cri/client/pull-client.ts';
 import type { SnapshotClient } from '../../cri/client/snapshot-client.ts';
+import type { ProcessPaths } from '../cgroups/process-groups.ts';
 import type { ManagedCgroups } from '../cgroups/systemd-cgroups.ts';
 import type { SliceUnits } from '../cgroups/systemd-units.ts';
 import type { KubeletSettings } from '../settings/config.ts';
@@ -43,6 +44,8 @@ export interface KubeletDeps extends ServiceDependencies {
   /** The directory where log collectors expect symlinks to the logs. */
   readonly logLinksDir: string;
   readonly cgroups: ManagedCgroups;
+  /** Set on a node without cgroups, where the kubelet itself enforces memory limits. */
+  readonly processPaths?: ProcessPaths | undefined;
   /** Undefined if the host does not run systemd. */
   readonly slices: SliceUnits | undefined;
   readonly sendSignal: (pid: number, signal: number) => void;
