@@ -9,6 +9,7 @@
 # shellcheck disable=SC2154 # the files in services/ set these variables
 . "${0%/*}/services/state.sh"
 . "$scripts/services/execute.sh"
+. "$scripts/services/dependencies.sh"
 . "$scripts/cgroups.sh"
 . "$scripts/rotate-log.sh"
 select_unit "$UNIT"
@@ -189,6 +190,10 @@ until [ -e "${unit[X-WaitForPath]:-/}" ]; do
   finish_job waiting
   pause 0.05
 done
+if ! start_dependencies; then
+  log_event "Dependency failed for $name.service - ${unit[Description]}."
+  finish failed dependency
+fi
 while count_start; do
   run_once
   if ! should_restart; then

@@ -285,11 +285,43 @@ cp /usr/bin/kubelet{,t}; systemctl start kubelet; systemctl is-active kubelet`);
     ['EnvironmentFile=/nothing', /unavailable resources[^]*\n1\nactivating\n$/],
     ['ExecStartPre=/bin/false', /control process exited[^]*\n1\nactivating\n$/],
     ['ExecStartPre=-/bin/false', /^0\nactive\n$/],
-    ['MemoryMax=1G', /20.conf:2: MemoryMax= in section \[Service\] is not supported.*\n0\nactive\n$/],
+    ['MemoryMax=1G', /20.conf:2: MemoryMax=1G is not supported[^]*has a bad unit file setting.\n1\nactive\n$/],
   ])('a restart with %s', (line, expected) => {
     const output = run(`unit kubelet.service.d/20.conf '${line}' RestartSec=1h; systemctl daemon-reload 2> /dev/null
 systemctl restart kubelet; echo $?; systemctl is-active kubelet`);
     expect(output).toMatch(expected);
+  });
+
+  asRoot.each([
+    ['User=nobody', /^65534 65534 65534 nobody 0022\n$/],
+    ['User=1234 Group=daemon SupplementaryGroups=bin UMask=0077', /^1234 1 1 2 +0077\n$/],
+    ['User=nobody ExecStart= ExecStart=+who', /^0 0 /],
+    ['User=missing', /Failed at step USER spawning who: there is no user missing/],
+    ['Group=missing', /Failed at step GROUP spawning who: there is no group missing/],
+  ])('a service with %s', (lines, expected) => {
+    const output = run(`program who 'echo "ids: $(id -u) $(id -g) $(id -G) $USER $(umask)"'
+unit who.service Type=oneshot ExecStart=who ${lines}; systemctl start who 2> /dev/null
+sed -n 's/^ids: //p; /Failed at/p' /var/log/who.log`);
+    expect(output).toMatch(expected);
+  });
+
+  asRoot('a service does not run as root if a switch of the user has no effect', () => {
+    const output = run(`program setpriv 'exec "\${@:4}"'
+unit who.service Type=oneshot ExecStart=id User=nobody; systemctl start who; cat /var/log/who.log`);
+    expect(output).toMatch(/Failed at step USER spawning id: the node lacks these IDs[^]*status=217\/USER/);
+    expect(output).not.toContain('uid=0');
+  });
+
+  asRoot('a service starts after the services that it requires, also at a boot, and not if they fail', () => {
+    const output = run(`program first 'sleep 0.3; echo first >> /run/order; [ ! -e /run/fail ]'
+program second 'echo second >> /run/order'
+unit z.service Type=oneshot ExecStart=first [Install] WantedBy=multi-user.target
+unit a.service Type=oneshot ExecStart=second [Unit] Requires=z.service After=z.service [Install] WantedBy=multi-user.target
+systemctl start a; systemctl enable -q a z; boot; written /run/services/a/job
+touch /run/fail; systemctl start a; cat /run/order`);
+    expect(output).toMatch(
+      /^Job for a.service failed because a required unit[^]*\nfirst\nsecond\nfirst\nsecond\nfirst\n$/,
+    );
   });
 
   asRoot.each([

@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
 # Runs the command lines of the loaded unit.
 . "$scripts/services/environment.sh"
+. "$scripts/services/identity.sh"
 
 # Sets $assignments from the Environment= lines.
 read_assignments() {
@@ -50,17 +51,15 @@ limit_open_files() {
 # exec_command LINE [WRAPPER...]: replaces this shell with a command that leads its own process group. Call
 # read_environment first.
 exec_command() {
-  local assignment environment
+  local assignment environment as_user
   local -A variables
   parse_command "$1"
-  if ! cd "${unit[WorkingDirectory]:-/}" 2> /dev/null; then
-    echo "$name.service: Failed at step CHDIR spawning ${words[0]}: cannot enter ${unit[WorkingDirectory]}"
-    exit 200
-  fi
-  if ! find_program "${words[0]}"; then
-    echo "$name.service: Failed at step EXEC spawning ${words[0]}: $exec_error"
-    exit 203
-  fi
+  prepare_identity
+  cd "${unit[WorkingDirectory]:-/}" 2> /dev/null || fail_step CHDIR 200 "cannot enter ${unit[WorkingDirectory]}"
+  find_program "${words[0]}" || fail_step EXEC 203 "$exec_error"
+  [ -z "${unit[UMask]}" ] || umask "${unit[UMask]}"
+  # Like systemd in a container, this goes on if the host does not allow a lower score.
+  [ -z "${unit[OOMScoreAdjust]}" ] || echo "${unit[OOMScoreAdjust]}" 2> /dev/null > /proc/self/oom_score_adj
   [ -z "${unit[LimitNOFILE]}" ] || limit_open_files "${unit[LimitNOFILE]}"
   mapfile -d '' environment < /proc/1/environ
   for assignment in "${environment[@]}" "${assignments[@]}"; do variables[${assignment%%=*}]=${assignment#*=}; done
@@ -68,5 +67,5 @@ exec_command() {
   # shellcheck source=/dev/null
   [ -z "${unit[X-EnvironmentScript]}" ] || . "${unit[X-EnvironmentScript]}"
   [ -z "$idle" ] || exec {idle}<&-
-  exec "${@:2}" env --default-signal "${assignments[@]}" /usr/bin/setsid "$program" "${arguments[@]}"
+  exec "${@:2}" "${as_user[@]}" env --default-signal "${assignments[@]}" /usr/bin/setsid "$program" "${arguments[@]}"
 }

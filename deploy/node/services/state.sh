@@ -74,7 +74,7 @@ set_phase() { echo "$1 $2 $EPOCHSECONDS ${restarts:-0}" 1<> "$state/phase"; }
 
 # describe_exit CODE: sets $exit_text. A shell cannot tell a signal from an exit code above 128.
 describe_exit() {
-  local names=([0]=SUCCESS [1]=FAILURE [2]=INVALIDARGUMENT [200]=CHDIR [203]=EXEC)
+  local names=([0]=SUCCESS [1]=FAILURE [2]=INVALIDARGUMENT [200]=CHDIR [203]=EXEC [216]=GROUP [217]=USER)
   if (($1 > 128 && $1 < 160)); then
     exit_text="code=killed, status=$(($1 - 128))/$(kill -l "$1")"
   else

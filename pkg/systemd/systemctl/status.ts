@@ -22,7 +22,14 @@ export function formatTimestamp(seconds: number, { options }: Invocation): strin
   return `${time.toUTCString().slice(0, 3)} ${time.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
-const exitNames: Readonly<Record<number, string>> = { 1: 'FAILURE', 2: 'INVALIDARGUMENT', 200: 'CHDIR', 203: 'EXEC' };
+const exitNames: Readonly<Record<number, string>> = {
+  1: 'FAILURE',
+  2: 'INVALIDARGUMENT',
+  200: 'CHDIR',
+  203: 'EXEC',
+  216: 'GROUP',
+  217: 'USER',
+};
 
 interface Exit {
   readonly status: number;

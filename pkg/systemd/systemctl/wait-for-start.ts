@@ -13,6 +13,7 @@ const failureReasons: Readonly<Record<string, string>> = {
   'exit-code': 'failed because the control process exited with error code',
   signal: 'failed because a fatal signal was delivered to the control process',
   resources: 'failed because of unavailable resources or another system error',
+  dependency: 'failed because a required unit did not start',
   timeout: 'failed because a timeout was exceeded',
 };
 

@@ -7,6 +7,8 @@ type Normalize = (value: string, service: string) => string | undefined;
 export interface Directive {
   readonly sections: readonly string[];
   readonly normalize: Normalize;
+  /** Matches the values that only systemd supports. It ignores other values that `normalize` rejects. */
+  readonly unsupported?: RegExp;
   /** Each line adds a value. Otherwise the last line counts. */
   readonly isList?: true;
   readonly default?: string;
@@ -34,35 +36,55 @@ function serviceType(value: string, service: string): string | undefined {
 
 const text: Normalize = (value) => value;
 const absolutePath = matching(/^\//);
-/** A node reaches every target before it starts a service. */
-const targets = matching(/^\S+\.target(\s+\S+\.target)*$/);
+const accountName = matching(/^[\w.][\w.@$-]*$/);
 
 const table = {
   Description: { sections: ['Unit'], normalize: text },
   Documentation: { sections: ['Unit'], normalize: text, isList: true },
-  After: { sections: ['Unit'], normalize: targets },
-  Wants: { sections: ['Unit'], normalize: targets },
-  Requires: { sections: ['Unit'], normalize: targets },
-  ConditionPathExists: { sections: ['Unit'], normalize: matching(/^!?\//), isList: true },
+  After: { sections: ['Unit'], normalize: text, isList: true },
+  Wants: { sections: ['Unit'], normalize: text, isList: true },
+  Requires: { sections: ['Unit'], normalize: text, isList: true },
+  ConditionPathExists: { sections: ['Unit'], normalize: matching(/^!?\//), unsupported: /^\|/, isList: true },
   StartLimitIntervalSec: { sections: ['Unit'], normalize: timeSpan, default: '10000ms' },
   StartLimitBurst: { sections: ['Unit', 'Service'], normalize: matching(/^(0|[1-9]\d*)$/), default: '5' },
-  Type: { sections: ['Service'], normalize: serviceType, default: 'simple' },
+  Type: {
+    sections: ['Service'],
+    normalize: serviceType,
+    unsupported: /^(forking|dbus|idle|notify|notify-reload)$/,
+    default: 'simple',
+  },
   ExecStartPre: { sections: ['Service'], normalize: text, isList: true },
   ExecStart: { sections: ['Service'], normalize: text, isList: true },
   ExecReload: { sections: ['Service'], normalize: text, isList: true },
   Environment: { sections: ['Service'], normalize: text, isList: true },
   EnvironmentFile: { sections: ['Service'], normalize: matching(/^-?\//), isList: true },
-  WorkingDirectory: { sections: ['Service'], normalize: absolutePath },
+  WorkingDirectory: { sections: ['Service'], normalize: absolutePath, unsupported: /^[-~]/ },
+  // An invalid name must not let the service run as root.
+  User: { sections: ['Service'], normalize: accountName, unsupported: /./ },
+  Group: { sections: ['Service'], normalize: accountName, unsupported: /./ },
+  SupplementaryGroups: { sections: ['Service'], normalize: text, isList: true },
+  UMask: { sections: ['Service'], normalize: matching(/^0?[0-7]{1,3}$/) },
+  OOMScoreAdjust: { sections: ['Service'], normalize: matching(/^-?(\d{1,3}|1000)$/) },
   Restart: {
     sections: ['Service'],
     normalize: matching(/^(no|always|on-success|on-failure|on-abnormal|on-abort)$/),
+    unsupported: /^on-watchdog$/,
     default: 'no',
   },
   RestartSec: { sections: ['Service'], normalize: timeSpan, default: '100ms' },
   RemainAfterExit: { sections: ['Service'], normalize: yesOrNo, default: 'no' },
   TimeoutStopSec: { sections: ['Service'], normalize: timeSpan, default: '90000ms' },
-  KillMode: { sections: ['Service'], normalize: matching(/^(control-group|process)$/), default: 'control-group' },
-  LimitNOFILE: { sections: ['Service'], normalize: matching(/^([1-9]\d*|infinity)$/) },
+  KillMode: {
+    sections: ['Service'],
+    normalize: matching(/^(control-group|process)$/),
+    unsupported: /^(mixed|none)$/,
+    default: 'control-group',
+  },
+  LimitNOFILE: {
+    sections: ['Service'],
+    normalize: matching(/^([1-9]\d*|infinity)$/),
+    unsupported: /^(\d+|infinity):|^0$/,
+  },
   'X-WaitForPath': { sections: ['Service'], normalize: absolutePath },
   'X-EnvironmentScript': { sections: ['Service'], normalize: absolutePath },
   WantedBy: { sections: ['Install'], normalize: matching(/(^|\s)(multi-user|default)\.target(\s|$)/) },

@@ -34,12 +34,16 @@ test('an empty value restores the default', () => {
 });
 
 test.each([
-  ['MemoryMax=1G', 'loaded', '/20.conf:2: MemoryMax= in section [Service] is not supported'],
-  ['constructor=1', 'loaded', 'constructor= in section [Service] is not supported'],
+  ['MemoryMax=1G', 'bad-setting', '/20.conf:2: MemoryMax=1G is not supported on this node'],
+  ['ExecStop=/bin/true', 'bad-setting', 'is not supported'],
+  ['ProtectSystem=strict', 'bad-setting', 'is not supported'],
+  ['Type=notify', 'bad-setting', 'Type=notify is not supported'],
+  ['KillMode=mixed', 'bad-setting', 'is not supported'],
+  ['User=a b', 'bad-setting', 'is not supported'],
+  ['WorkingDirectory=/%i', 'bad-setting', 'is not supported'],
+  ['constructor=1', 'loaded', "Unknown key 'constructor' in section [Service], ignoring."],
   ['Restart=sometimes', 'loaded', 'Restart=sometimes is invalid'],
-  ['Type=notify', 'loaded', 'Type=notify is invalid or not supported'],
   ['RestartSec=5 apples', 'loaded', 'is invalid'],
-  ['WorkingDirectory=/%i', 'loaded', 'is invalid or not supported'],
   ['Environment=A=--a --b=1', 'loaded', 'Invalid environment assignment, ignoring: --b=1'],
   ['Restart', 'loaded', "Missing '='"],
   ['ExecStartPre=sh -c "true', 'bad-setting', 'Unbalanced quoting'],
@@ -49,6 +53,15 @@ test.each([
   const unit = withDropIn(`[Service]\n${line}\n`);
   expect(unit.loadState).toBe(loadState);
   expect(unit.warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+test.each([
+  'Delegate=yes\nLimitNPROC=infinity\nLimitCORE=infinity\nTasksMax=infinity\nOOMScoreAdjust=-999',
+  'CPUAccounting=true\nStandardOutput=journal\nX-Note=1',
+  'MemoryMax=1G\nMemoryMax=',
+  'Type=forking\nType=simple',
+])('%j loads without a warning', (lines) => {
+  expect(withDropIn(`[Service]\n${lines}\n`)).toMatchObject({ loadState: 'loaded', warnings: [] });
 });
 
 test.each([

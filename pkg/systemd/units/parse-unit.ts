@@ -1,6 +1,7 @@
 import { type DirectiveName, directives, findDirective } from './directives.ts';
 import { expandSpecifiers, isAssignment, parseCommand, splitWords } from './syntax.ts';
 import { isMask, type UnitFile } from './unit-files.ts';
+import { isHarmless, isKnownToSystemd } from './unsupported.ts';
 
 /** A service's files, and the settings that result from them. */
 export interface Unit {
@@ -72,24 +73,46 @@ interface Draft extends Unit {
   loadState: Unit['loadState'];
   readonly settings: Partial<Record<DirectiveName, readonly string[]>>;
   readonly warnings: string[];
+  /** The errors about the settings that only systemd supports, by key. A later line can take such a setting back. */
+  readonly refusals: Map<string, string>;
 }
 
 /** Applies "KEY=VALUE", and returns the warnings about it. */
-function applyAssignment(draft: Draft, section: string, text: string, hostname: string): readonly string[] {
+function applyAssignment(
+  draft: Draft,
+  section: string,
+  { text, location }: Statement,
+  hostname: string,
+): readonly string[] {
   const separator = text.indexOf('=');
   if (section === '') return ['Assignment outside of section. Ignoring.'];
   if (separator < 1) return ["Missing '=', ignoring line."];
   const key = text.slice(0, separator).trim();
   const rawValue = text.slice(separator + 1).trim();
   const directive = findDirective(section, key);
-  if (directive === undefined) return [`${key}= in section [${section}] is not supported on this node, ignoring.`];
+  const refuse = (): readonly string[] => {
+    draft.refusals.set(key, `${location}: ${key}=${rawValue} is not supported on this node. Remove it. Refusing.`);
+    return [];
+  };
+  const replacesEarlierLines = directive !== undefined && directives[directive].isList !== true;
+  if (rawValue === '' || replacesEarlierLines) draft.refusals.delete(key);
+  if (directive === undefined) {
+    if (isHarmless(key, rawValue) || section.startsWith('X-')) return [];
+    if (section === 'Install') return [`${key}= in section [Install] is not supported on this node, ignoring.`];
+    if (!isKnownToSystemd(key)) return [`Unknown key '${key}' in section [${section}], ignoring.`];
+    return rawValue === '' ? [] : refuse();
+  }
   if (rawValue === '') {
     draft.settings[directive] = [];
     return [];
   }
   const expanded = expandSpecifiers(rawValue, draft.name, hostname);
   const value = expanded === undefined ? undefined : directives[directive].normalize(expanded, draft.name);
-  if (value === undefined) return [`${key}=${rawValue} is invalid or not supported on this node, ignoring.`];
+  if (value === undefined) {
+    const isOnlyText = directive === 'Description' || directive === 'Documentation';
+    const isUnsupported = expanded === undefined ? !isOnlyText : directives[directive].unsupported?.test(expanded);
+    return isUnsupported === true ? refuse() : [`${key}=${rawValue} is invalid, ignoring.`];
+  }
   draft.settings[directive] = [...settingList(draft, directive), value];
   if (directive === 'Environment') return environmentWarnings(value);
   const error = directive.startsWith('Exec') ? commandError(value) : undefined;
@@ -100,21 +123,25 @@ function applyAssignment(draft: Draft, section: string, text: string, hostname: 
 
 function applyFile(draft: Draft, file: UnitFile, hostname: string): void {
   let section = '';
-  for (const { text, location } of statements(file)) {
+  for (const statement of statements(file)) {
+    const { text, location } = statement;
     if (/^\[.*\]$/.test(text)) {
       section = text.slice(1, -1);
       continue;
     }
-    const warnings = applyAssignment(draft, section, text, hostname);
+    const warnings = applyAssignment(draft, section, statement, hostname);
     draft.warnings.push(...warnings.map((warning) => `${location}: ${warning}`));
   }
 }
 
 export function parseUnit(name: string, files: readonly UnitFile[], hostname: string): Unit {
-  const draft: Draft = { name, loadState: 'loaded', files, settings: {}, warnings: [] };
+  const draft: Draft = { name, loadState: 'loaded', files, settings: {}, warnings: [], refusals: new Map() };
   if (files[0] === undefined) return { ...draft, loadState: 'not-found' };
   if (isMask(files[0])) return { ...draft, loadState: 'masked' };
   for (const file of files) applyFile(draft, file, hostname);
+  if (draft.refusals.size > 0) {
+    return { ...draft, loadState: 'bad-setting', warnings: [...draft.warnings, ...draft.refusals.values()] };
+  }
   const error = files.find((file) => file.readError !== undefined)?.readError ?? startCommandsError(draft);
   if (error === undefined) return draft;
   return { ...draft, loadState: 'bad-setting', warnings: [...draft.warnings, `${name}.service: ${error}`] };
