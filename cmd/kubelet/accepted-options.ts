@@ -35,15 +35,15 @@ export const acceptedFlags: AcceptedFlags = {
     ['maximum-dead-containers-per-container', 'int', '1', deadContainers],
     ['minimum-container-ttl-duration', 'duration', '0s', deadContainers],
     ['experimental-mounter-path', 'string', '', "volumes are mounted with the node's mount program"],
+    ...cadvisorFlags.map((flag) => [...flag, 'the kubelet measures containers on request, without cAdvisor'] as const),
+  ],
+  refused: [
     [
       'experimental-allocatable-ignore-eviction',
       'bool',
       'false',
       'hard eviction thresholds always reduce node allocatable',
     ],
-    ...cadvisorFlags.map((flag) => [...flag, 'the kubelet measures containers on request, without cAdvisor'] as const),
-  ],
-  refused: [
     ['lock-file', 'string', '', noLock],
     ['exit-on-lock-contention', 'bool', 'false', noLock],
   ],

@@ -30,7 +30,7 @@ const operations: readonly (readonly [RegExp, readonly string[]])[] = [
 export function lacksCapability({ spec }: ContainerView, capability: string): boolean {
   const { privileged, capabilities } = spec.securityContext ?? {};
   const lists = (names: readonly string[] = []): boolean =>
-    names.some((name) => ['ALL', capability].includes(name.toUpperCase().replace(/^CAP_/, '')));
+    names.some((name) => ['ALL', capability].includes(name.toUpperCase()));
   return !privileged && !lists(capabilities?.add) && (lists(capabilities?.drop) || !defaults.includes(capability));
 }
 

@@ -27,7 +27,7 @@ const noRules = 'kube-proxy uses its own mark bits';
 export const fieldRules: Readonly<Record<string, FieldRule>> = {
   syncFrequency: unneeded('1m', 'changes are applied immediately; unchanged pods are checked every minute'),
   httpCheckFrequency: unneeded('20s', noUrl),
-  staticPodURL: unneeded('', noUrl),
+  staticPodURL: only(noUrl),
   staticPodURLHeader: unneeded({}, noUrl),
   tlsCurvePreferences: only('leave it unset: OpenSSL chooses the curve'),
   clientCertificateKeyAlgorithm: keyAlgorithm,

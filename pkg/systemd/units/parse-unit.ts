@@ -94,11 +94,12 @@ function applyAssignment(
     draft.refusals.set(key, `${location}: ${key}=${rawValue} is not supported on this node. Remove it. Refusing.`);
     return [];
   };
+  const notInstalled = `${key}=${rawValue} is not supported by "systemctl enable" on this node, ignoring.`;
   const replacesEarlierLines = directive !== undefined && directives[directive].isList !== true;
   if (rawValue === '' || replacesEarlierLines) draft.refusals.delete(key);
   if (directive === undefined) {
     if (isHarmless(key, rawValue) || section.startsWith('X-')) return [];
-    if (section === 'Install') return [`${key}= in section [Install] is not supported on this node, ignoring.`];
+    if (section === 'Install') return [notInstalled];
     if (!isKnownToSystemd(key)) return [`Unknown key '${key}' in section [${section}], ignoring.`];
     return rawValue === '' ? [] : refuse();
   }
@@ -109,6 +110,7 @@ function applyAssignment(
   const expanded = expandSpecifiers(rawValue, draft.name, hostname);
   const value = expanded === undefined ? undefined : directives[directive].normalize(expanded, draft.name);
   if (value === undefined) {
+    if (section === 'Install') return [notInstalled];
     const isOnlyText = directive === 'Description' || directive === 'Documentation';
     const isUnsupported = expanded === undefined ? !isOnlyText : directives[directive].unsupported?.test(expanded);
     return isUnsupported === true ? refuse() : [`${key}=${rawValue} is invalid, ignoring.`];

@@ -31,7 +31,12 @@ CMD ["httpd", "-f", "-p", "8080", "-h", "/www"]
 
 describe.each([
   { who: 'a user with subordinate IDs', traits: 'user subordinate-ids', flags: ['--workers=1'], downloads: true },
-  { who: 'a user with one ID, on WSL', traits: 'user noatime', flags: ['--quick'], downloads: false },
+  {
+    who: 'a user with one ID, on WSL',
+    traits: 'user noatime',
+    flags: ['--quick', '--arg=kubelet:--substitute-root=true'],
+    downloads: false,
+  },
   { who: 'root', traits: 'noatime', flags: ['--quick'], downloads: false },
 ])('$who', ({ who, traits, flags, downloads }) => {
   let developer: Developer;

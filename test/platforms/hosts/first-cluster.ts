@@ -65,6 +65,7 @@ async function reachNginx(): Promise<void> {
 async function checkWorkloads(): Promise<void> {
   const backend = { service: { name: 'web', port: { number: 8888 } } };
   const rules = [{ http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }];
+  const users = { runAsUser: 999, runAsGroup: 999, fsGroup: 2000 };
   await apply(
     object('Ingress', 'web', { rules }, 'networking.k8s.io/v1'),
     object('PersistentVolumeClaim', 'data', {
@@ -72,12 +73,17 @@ async function checkWorkloads(): Promise<void> {
       resources: { requests: { storage: '1Mi' } },
     }),
     object('Pod', 'redis', {
-      securityContext: { runAsUser: 999, runAsGroup: 999, fsGroup: 2000 },
+      securityContext: host === 'single-id' ? {} : users,
       terminationGracePeriodSeconds: 0,
       volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
       containers: [
         {
-          ...{ name: 'redis', image: 'redis', command: ['sleep', '3600'], resources: { limits: { memory: '64Mi' } } },
+          ...{
+            name: 'redis',
+            image: 'redis',
+            command: ['sleep', '3600'],
+            resources: { limits: { cpu: '100m', memory: '64Mi' } },
+          },
           volumeMounts: [{ name: 'data', mountPath: '/data' }],
         },
       ],
@@ -93,6 +99,11 @@ async function checkWorkloads(): Promise<void> {
   const warnings = await kubectl('get events --field-selector involvedObject.name=redis,type=Warning');
   assert.match(warnings, /LimitsNotEnforced/);
   assert.equal(warnings.includes('UserIDsNotMapped'), host === 'single-id');
+  if (host === 'single-id') {
+    await apply(object('Pod', 'other-user', { securityContext: users, containers: [{ name: 'id', image: 'redis' }] }));
+    await waitFor(/cannot run as user 999.*usermod/, () => kubectl('describe pod other-user'));
+    await kubectl('delete pod other-user');
+  }
   say('ok: DNS, a Service, a volume, runAsUser, outbound access and warnings');
   if (!flags.includes('--quick')) {
     await waitFor(/Welcome to nginx/, () => page('http://127.0.0.1:8080'));

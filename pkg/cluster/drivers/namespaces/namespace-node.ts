@@ -144,8 +144,8 @@ export class NamespaceNode implements ClusterNode {
     const sandbox = this.#pids?.[0];
     if (sandbox === undefined) return undefined;
     const limits = [
-      ...(sandboxHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU and memory limits']),
-      ...(hasSingleId(sandbox) ? ['runs all containers as one user (runAsUser and fsGroup have no effect)'] : []),
+      ...(sandboxHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU limits']),
+      ...(hasSingleId(sandbox) ? ['cannot run containers as another user than root'] : []),
     ];
     return limits.length === 0 ? undefined : `${limits.join(', and ')}; "coxswain doctor" explains why`;
   }
