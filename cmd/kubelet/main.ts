@@ -4,6 +4,7 @@ import path from 'node:path';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { quantityToInteger, quantityToMilli } from '../../pkg/api/quantity.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
+import { attempt } from '../../pkg/base/errors.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
@@ -77,6 +78,8 @@ import { fieldsOutsideLimits, settingsOfNode } from './settings.ts';
 
 /** The upstream location, regardless of where the logs themselves are stored. */
 const logLinksDir = '/var/log/containers';
+/** The ID map of a kernel without user namespaces. */
+const allIds = '0 0 4294967295';
 
 type HostDeps = Pick<
   KubeletDeps,
@@ -180,9 +183,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     numaNodes: () => numaNodes(hostInfo.memoryBytes),
     cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock()),
     processPaths: config.cgroupsPerQos ? undefined : systemPaths,
-    mappedIds: config.features.enabled('KubeletInUserNamespace')
-      ? countMappedIds(readFileSync('/proc/self/uid_map', 'utf8'))
-      : undefined,
+    mappedIds: countMappedIds(attempt(() => readFileSync('/proc/self/uid_map', 'utf8'), 'ENOENT') ?? allIds),
     missingCapabilities: readMissingCapabilities(),
     sendSignal: (pid, signal) => {
       process.kill(pid, signal);
