@@ -7,14 +7,14 @@ import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
-import { isUsable, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
+import { type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
-import { automaticDrivers, checkDriverAndLimits } from '../../pkg/cluster/backends/drivers.ts';
+import { automaticDrivers, bestDriver, checkDriverAndLimits } from '../../pkg/cluster/backends/drivers.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
@@ -36,7 +36,7 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
   const drivers = await Promise.all(
     names.map(async (name) => ({ name, checks: await checkDriverAndLimits(name, clustersDirectory(process.env)) })),
   );
-  const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
+  const chosen = bestDriver(drivers)?.name;
   if (chosen === undefined) process.exitCode = 1;
   if (format === 'json') return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));
   for (const { name, checks } of drivers)

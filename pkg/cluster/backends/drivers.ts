@@ -4,7 +4,7 @@ import { isUsable, type HostCheck } from '../host/host-check.ts';
 import { logoutCheck } from '../host/lingering.ts';
 import { podLimitChecks } from '../host/pod-limits.ts';
 import { userCacheWarning } from '../host/user-cache.ts';
-import { namespaceHostChecks } from '../host/namespace-checks.ts';
+import { namespaceHostChecks, subordinateIdsCheck } from '../host/namespace-checks.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { vagrantChecks } from '../drivers/vagrant/host-checks.ts';
 import { checkSpec, supportsSettings, type ClusterSpec } from '../settings/cluster-spec.ts';
@@ -45,6 +45,24 @@ export async function checkDriverAndLimits(driver: DriverName, stateDirectory: s
   if (driver === 'vagrant' || !isUsable(checks)) return checks;
   const ofDriver = driver === 'docker' ? [await engineLogoutCheck()] : [await logoutCheck(), ...podLimitChecks()];
   return [...checks, ...ofDriver, userCacheWarning(process.env)].filter((check) => check !== undefined);
+}
+
+interface CheckedDriver {
+  readonly name: DriverName;
+  readonly checks: readonly HostCheck[];
+}
+
+function lacksUsers({ name, status }: HostCheck): boolean {
+  return name === subordinateIdsCheck && status !== 'ok';
+}
+
+function isComplete({ checks }: CheckedDriver): boolean {
+  return isUsable(checks) && !checks.some(lacksUsers);
+}
+
+/** Returns the first driver that can run containers as any user, or else the first that works. */
+export function bestDriver(drivers: readonly CheckedDriver[]): CheckedDriver | undefined {
+  return drivers.find(isComplete) ?? drivers.find(({ checks }) => isUsable(checks));
 }
 
 export interface DriverChoice {
@@ -91,12 +109,18 @@ export async function chooseDriver(
   const fits = (driver: DriverName): boolean =>
     supportsSettings(driver, spec) && (spec.from === undefined || driverTraits[driver].hasFeatures);
   const candidates = spec.driver === undefined ? automaticDrivers.filter(fits) : [spec.driver];
+  const checked: CheckedDriver[] = [];
+  for (const name of candidates) {
+    checked.push({ name, checks: await check(name, stateDirectory) });
+    if (checked.some(isComplete)) break;
+  }
+  const best = bestDriver(checked);
   const skipped: string[] = [];
   const fixes: string[] = [];
-  for (const driver of candidates) {
-    const checks = await check(driver, stateDirectory);
-    if (isUsable(checks)) return { driver, checks, skipped };
-    for (const { name, detail, fix } of checks.filter(({ status }) => status === 'failed')) {
+  for (const { name: driver, checks } of checked) {
+    if (driver === best?.name) return { driver, checks, skipped };
+    const obstacles = isUsable(checks) ? checks.filter(lacksUsers) : checks.filter(({ status }) => status === 'failed');
+    for (const { name, detail, fix } of obstacles) {
       skipped.push(name === driver ? `${driver}: ${detail}` : `${driver}: ${name}: ${detail}`);
       if (fix !== undefined) fixes.push(`${driver}: ${fix}`);
     }

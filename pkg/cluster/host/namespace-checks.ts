@@ -100,8 +100,10 @@ function probeChecks({ directory, failure, missing = [] }: ProbeResult, facts: H
     });
 }
 
+export const subordinateIdsCheck = 'subordinate IDs';
+
 function subordinateIds({ user, hasSubordinateIds, hasIdMapTools: hasTools }: HostFacts): HostCheck {
-  const name = 'subordinate IDs';
+  const name = subordinateIdsCheck;
   if (hasSubordinateIds && hasTools) return { name, status: 'ok', detail: 'containers can run as different users' };
   const cause = hasSubordinateIds
     ? 'newuidmap and newgidmap are not installed'
@@ -112,7 +114,7 @@ function subordinateIds({ user, hasSubordinateIds, hasIdMapTools: hasTools }: Ho
       ? []
       : [`add an unused range: "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 ${user}"`]),
   ];
-  const detail = `${cause}, so all containers run as root, runAsUser has no effect, and images such as postgres do not start`;
+  const detail = `${cause}, so containers that need another user than root do not start`;
   return { name, status: 'warning', detail, fix: `as root, ${steps.join(', and ')}` };
 }
 
@@ -123,7 +125,7 @@ function cgroups({ isRoot: root, cgroupProblem: problem, user }: HostFacts): Hos
   return {
     name,
     status: 'warning',
-    detail: `${problem.message}, so CPU and memory limits are not enforced`,
+    detail: `${problem.message}, so CPU limits are not enforced`,
     fix: `use cgroup v2 and systemd 252 or later, and log in as ${user} (not with su) or run "loginctl enable-linger ${user}" as root`,
   };
 }

@@ -210,6 +210,19 @@ test('the best driver that works and supports the settings is chosen', async () 
     });
 });
 
+test('a driver without subordinate IDs is chosen only if it is named, or if no other works', async () => {
+  const singleId = { name: 'subordinate IDs', status: 'warning', detail: 'none' } as const;
+  const noEngine = { name: 'container engine', status: 'failed', detail: 'missing' } as const;
+  const withDocker = async (driver: string) => (driver === 'namespaces' ? [singleId] : []);
+  const withoutDocker = async (driver: string) => (driver === 'namespaces' ? [singleId] : [noEngine]);
+  expect(await chooseDriver({}, '/state', withDocker)).toMatchObject({
+    driver: 'docker',
+    skipped: ['namespaces: subordinate IDs: none'],
+  });
+  expect(await chooseDriver({}, '/state', withoutDocker)).toMatchObject({ driver: 'namespaces', skipped: [] });
+  expect(await chooseDriver({ driver: 'namespaces' }, '/state', withDocker)).toMatchObject({ driver: 'namespaces' });
+});
+
 test('suggested commands select the right cluster', () => {
   const advice = '"coxswain start" or "coxswain shell w1-k8s", not "coxswain delete other" or "coxswain doctor"';
   expect(withClusterSelector({ name: 'default' }, advice)).toBe(advice);
