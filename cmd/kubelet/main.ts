@@ -24,7 +24,7 @@ import type { AuthConfig } from '../../pkg/generated/grpc/cri.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
 import { SystemdUnits } from '../../pkg/kubelet/cgroups/systemd-units.ts';
 import { CommandShell } from '../../pkg/kubelet/contracts/command-shell.ts';
-import { sharedKernelSettings, sharedKernelVariable } from '../../pkg/kubelet/contracts/shared-kernel.ts';
+import { localNodeDirectory, sharedKernelSettings } from '../../pkg/kubelet/contracts/shared-kernel.ts';
 import { readConfigFiles } from '../../pkg/kubelet/settings/config-files.ts';
 import type { KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 import { Iptables } from '../../pkg/iptables/iptables.ts';
@@ -209,7 +209,7 @@ function readSettings(options: Options, logger: Logger): KubeletSettings {
   const ofFlags = checkFlags(options);
   const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
   if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
-  const defaults = process.env[sharedKernelVariable] === undefined ? {} : sharedKernelSettings;
+  const defaults = existsSync(localNodeDirectory) ? sharedKernelSettings : {};
   const { settings, warnings } = settingsOfNode(options, { ...defaults, ...fields });
   for (const warning of [...ofFlags, ...warnings, ...fieldsOutsideLimits(fields)])
     logger.warn({ warning }, 'configuration');

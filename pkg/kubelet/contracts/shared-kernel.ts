@@ -2,7 +2,7 @@
 export const sharedKernelSettings = { failSwapOn: false, failCgroupV1: false };
 
 /**
- * If this variable is set, `sharedKernelSettings` are the kubelet's defaults. The start script of such a node sets it, so
+ * Only a local cluster's node has this directory of its supervisor. There, `sharedKernelSettings` are the defaults, so
  * that they also apply to a configuration that an earlier release or the user's own `kubeadm init` has written.
  */
-export const sharedKernelVariable = 'COXSWAIN_SHARED_KERNEL';
+export const localNodeDirectory = '/run/services/kubelet';

@@ -1,5 +1,4 @@
 import { shellQuote } from '../../../base/shell/quote.ts';
-import { sharedKernelVariable } from '../../../kubelet/contracts/shared-kernel.ts';
 import { scriptsVariable } from '../../../systemd/command.ts';
 import { binFiles, serviceCommands } from '../../state/layout.ts';
 
@@ -24,9 +23,8 @@ export function startScript(bin: string, name: string, bundles = bin): string {
     name === 'coxswain' ? 'young=1; [ "$1" != single-node ] || young=8' : `set -- ${name} "$@"${nodeFlags}`;
   const usesServices = name === 'kubeadm' || serviceCommands.includes(name);
   const scripts = usesServices ? ` ${scriptsVariable}=${shellQuote(binFiles.scripts.pathIn(bin))}` : '';
-  const sharedKernel = name === 'kubelet' ? ` ${sharedKernelVariable}=1` : '';
   return `#!/bin/bash
-export MALLOC_ARENA_MAX=1${malloc}${scripts}${sharedKernel}
+export MALLOC_ARENA_MAX=1${malloc}${scripts}
 ${prepare}
 program=${shellQuote(`${bundles}/programs/start.cjs`)}
 [ -e "$program" ] || program=${shellQuote(`${bundles}/coxswain.cjs`)}
