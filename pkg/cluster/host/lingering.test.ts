@@ -1,5 +1,6 @@
 import { replaceExports, SimulatedHost } from '../../base/testing/simulated-host/simulated-host.ts';
 import type { ClusterRecord } from '../state/formats.ts';
+import type * as lingering from './lingering.ts';
 
 const host = new SimulatedHost();
 const lingerFile = '/var/lib/systemd/linger/tester';
@@ -20,7 +21,7 @@ host.program = ({ argv }) => {
   return {};
 };
 
-function logIn(differences: Partial<typeof sshLogin>, uid = 1000): Promise<typeof import('./lingering.ts')> {
+function logIn(differences: Partial<typeof sshLogin>, uid = 1000): Promise<typeof lingering> {
   systemd = { ...sshLogin, ...differences };
   host.boot(uid);
   return import('./lingering.ts');
