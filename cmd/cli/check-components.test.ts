@@ -3,7 +3,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import type { ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { parseConfig } from '../../pkg/cluster/settings/config-file.ts';
-import { checkComponents } from './check-components.ts';
+import { checkComponents, checkRequestedComponents } from './check-components.ts';
 
 function check(patches: readonly string[], quick = false): readonly string[] {
   const text = `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes: [{role: control-plane}, {role: worker}, {role: worker}]`;
@@ -76,4 +76,21 @@ test.each<[ComponentName, string, string, string]>([
     extraArgs: [{ component, name, value: '/config/file.yaml' }],
   };
   expect(() => checkComponents(spec)).toThrow(new RegExp(`^${component}: ${hostPath}/file.yaml: .*${problem}`));
+});
+
+describe('a gate that is not implemented', () => {
+  const arg = (value: string) => ({ component: 'kubelet', name: 'feature-gates', value }) as const;
+
+  test.each([
+    ['the setting', { featureGates: { CrossNamespaceVolumeDataSource: true } }, 'CrossNamespaceVolumeDataSource=true'],
+    ['a flag', { extraArgs: [arg('PodDeletionCost=false')] }, 'PodDeletionCost=false'],
+    ['AllAlpha', { extraArgs: [arg('AllAlpha=true')] }, 'AllAlpha=true'],
+  ])('fails the request, from %s', (_, spec, gate) => {
+    expect(() => checkRequestedComponents(spec)).toThrow(`the feature gate ${gate} is not supported`);
+  });
+
+  test("is accepted with its default value, or if it only tunes upstream's implementation", () => {
+    const featureGates = { PodDeletionCost: true, AllAlpha: false, EventedPLEG: true };
+    expect(checkRequestedComponents({ featureGates }).warnings).toEqual([expect.stringContaining('EventedPLEG')]);
+  });
 });

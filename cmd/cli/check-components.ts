@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { chooseVersion, type VersionChoice } from '../../pkg/api/features/fallback-version.ts';
+import { requireSupportedGateFlags, requireSupportedGates } from '../../pkg/api/features/supported-gates.ts';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
+import { type JsonObject, objectOrEmpty } from '../../pkg/base/json.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
@@ -74,6 +76,9 @@ function checkApiserver(options: Options, spec: ClusterSpec): readonly string[] 
 
 const versionOf = (spec: ClusterSpec): KubernetesVersion => spec.kubernetesVersion ?? defaultKubernetesVersion;
 
+const gateTexts = (gates: JsonObject): ReadonlyMap<string, string> =>
+  new Map(Object.entries(gates).map(([name, isOn]) => [name, String(isOn)]));
+
 function checkManager(options: Options): void {
   checkServingFlags(options);
   try {
@@ -132,9 +137,8 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
  * have no effect. Without this check, a typo would only show up as a control plane that does not start.
  */
 export function checkComponents(spec: ClusterSpec): readonly string[] {
-  const gates = new Map(Object.entries(spec.featureGates ?? {}).map(([name, isOn]) => [name, String(isOn)]));
   const warnings = [
-    ...readFeatures(gates, versionOf(spec)).warnings,
+    ...readFeatures(gateTexts(spec.featureGates ?? {}), versionOf(spec)).warnings,
     ...componentNames.flatMap((component) =>
       withSource(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
@@ -145,6 +149,17 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
   return [...new Set(warnings)];
 }
 
+function checkGateSupport(spec: ClusterSpec, version: KubernetesVersion): void {
+  const patched = (['KubeletConfiguration', 'KubeProxyConfiguration'] as const).map((kind) =>
+    patchedFields(spec, kind),
+  );
+  for (const gates of [spec.featureGates, ...patched.map((fields) => fields['featureGates'])]) {
+    requireSupportedGates(gateTexts(objectOrEmpty(gates)), version);
+  }
+  const kubernetesArgs = (spec.extraArgs ?? []).filter(({ component }) => component !== 'etcd');
+  requireSupportedGateFlags(kubernetesArgs, version);
+}
+
 export interface CheckedComponents {
   readonly warnings: readonly string[];
   /** The version for a new cluster, if the request names none and the default does not accept it. */
@@ -153,11 +168,15 @@ export interface CheckedComponents {
 
 /** Like `checkComponents`, for a request that may leave the version open. */
 export function checkRequestedComponents(spec: ClusterSpec): CheckedComponents {
-  if (spec.kubernetesVersion !== undefined) return { warnings: checkComponents(spec) };
   const check = (kubernetesVersion: KubernetesVersion): readonly string[] =>
     checkComponents({ ...spec, kubernetesVersion });
-  const choice = chooseVersion(defaultKubernetesVersion, spec.extraArgs ?? [], check);
-  return { warnings: check(choice.version), ...(choice.notice !== undefined && { fallback: choice }) };
+  const choice: VersionChoice =
+    spec.kubernetesVersion === undefined
+      ? chooseVersion(defaultKubernetesVersion, spec.extraArgs ?? [], check)
+      : { version: spec.kubernetesVersion };
+  const warnings = check(choice.version);
+  checkGateSupport(spec, choice.version);
+  return { warnings, ...(choice.notice !== undefined && { fallback: choice }) };
 }
 
 /** Checks a spec on the standard input for `startCluster()`, which does not contain the components' option tables. */

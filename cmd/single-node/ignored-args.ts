@@ -1,4 +1,5 @@
 import { readFeatures } from '../../pkg/api/features/read-features.ts';
+import { requireSupportedGateFlags } from '../../pkg/api/features/supported-gates.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
@@ -20,8 +21,15 @@ const rowsByComponent: Readonly<Record<ComponentName, readonly OptionRow[]>> = {
   'kube-proxy': proxyRows,
 };
 
-/** Returns a warning for each flag or gate without an effect. No command has checked those of a container. */
+/**
+ * Returns a warning for each flag without an effect, and throws for an unsupported gate. No command has checked those
+ * of a container.
+ */
 export function ignoredArgs(args: readonly ComponentArg[], version: KubernetesVersion): readonly string[] {
+  requireSupportedGateFlags(
+    args.filter(({ component }) => component !== 'etcd'),
+    version,
+  );
   return componentNames.flatMap((component) => {
     const options = optionsOfArgs(
       rowsByComponent[component],

@@ -4,27 +4,12 @@ import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes
 import { kinds } from '../../generated/schema.ts';
 import { rowsIn } from '../../generated/versioned-schema.ts';
 import { readFeatures } from './read-features.ts';
-
-interface Flag {
-  readonly name: string;
-  readonly value?: string | undefined;
-}
+import { type Flag, pairsOfFlag } from './supported-gates.ts';
 
 export interface VersionChoice {
   readonly version: KubernetesVersion;
   /** Says why the version is not the default. */
   readonly notice?: string;
-}
-
-/** Returns the pairs of a flag such as --feature-gates=A=true,B=false. */
-function pairsOfFlag(flags: readonly Flag[], flagName: string): ReadonlyMap<string, string> {
-  const pairs = flags.flatMap(({ name, value = '' }) => (name === flagName && value !== '' ? value.split(',') : []));
-  return new Map(
-    pairs.map((pair) => {
-      const [key = '', value = 'true'] = pair.split('=').map((part) => part.trim());
-      return [key, value];
-    }),
-  );
 }
 
 function servesApi(version: KubernetesVersion, groupVersion: string): boolean {
