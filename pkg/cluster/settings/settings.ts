@@ -170,7 +170,7 @@ export const settings = {
     ...ofKind,
     type: ofKindFile<readonly KubeadmPatch[]>(),
     default: [],
-    description: "Merge fields into kubeadm's configuration. A quick cluster ignores them, with a warning.",
+    description: "Merge fields into kubeadm's configuration. A quick cluster rejects them.",
   }),
   kindName: setting({
     ...ofKind,
