@@ -4,7 +4,7 @@
  */
 import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import { spend } from '../base/work.ts';
-import { type LineRanges, type Match, quickMatches } from './quick-line-matches.ts';
+import { type LineRanges, type LineMatch, quickMatches } from './quick-line-matches.ts';
 
 const searchStepsMax = 300_000;
 const stepsPerLine = 3;
@@ -29,12 +29,12 @@ export function unifiedDiff(before: string, after: string, contextLines = 3): st
   return text;
 }
 
-function matchingRuns(a: readonly string[], b: readonly string[]): readonly Match[] {
+function matchingRuns(a: readonly string[], b: readonly string[]): readonly LineMatch[] {
   const places = placesOf(b);
   const stepsBefore = [0];
   for (const line of a) stepsBefore.push((stepsBefore.at(-1) ?? 0) + 1 + (places.get(line)?.length ?? 0));
   let stepsLeft = searchStepsMax;
-  const found: Match[] = [];
+  const found: LineMatch[] = [];
   const open: LineRanges[] = [[0, a.length, 0, b.length]];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const [aFrom, aTo, bFrom, bTo] = next;
@@ -68,7 +68,7 @@ function longestMatch(
   b: readonly string[],
   places: ReadonlyMap<string, readonly number[]>,
   [aFrom, aTo, bFrom, bTo]: LineRanges,
-): Match {
+): LineMatch {
   let best = { a: aFrom, b: bFrom, size: 0 };
   let lengths = new Map<number, number>();
   for (let i = aFrom; i < aTo; i++) {
@@ -97,7 +97,7 @@ interface Part {
   readonly bTo: number;
 }
 
-function partsOf(matches: readonly Match[], aLength: number, bLength: number): readonly Part[] {
+function partsOf(matches: readonly LineMatch[], aLength: number, bLength: number): readonly Part[] {
   const parts: Part[] = [];
   let [a, b] = [0, 0];
   for (const match of [...matches, { a: aLength, b: bLength, size: 0 }]) {
@@ -114,7 +114,7 @@ function partsOf(matches: readonly Match[], aLength: number, bLength: number): r
 }
 
 function hunksOf(
-  matches: readonly Match[],
+  matches: readonly LineMatch[],
   aLength: number,
   bLength: number,
   contextLines: number,

@@ -1,7 +1,7 @@
 /** Finds the common lines of two texts in nearly linear time, as patience diff does. It can miss repeated lines. */
 
 /** `size` equal lines, from line `a` of the first text and line `b` of the second. */
-export interface Match {
+export interface LineMatch {
   readonly a: number;
   readonly b: number;
   readonly size: number;
@@ -20,12 +20,12 @@ function uniqueLines(lines: readonly string[], from: number, to: number): Readon
 }
 
 interface Chain {
-  readonly last: Match;
+  readonly last: LineMatch;
   readonly before: Chain | undefined;
 }
 
 /** Returns the most matches that are in order in both texts. `matches` are in the order of the first text. */
-function longestOrderedChain(matches: readonly Match[]): readonly Match[] {
+function longestOrderedChain(matches: readonly LineMatch[]): readonly LineMatch[] {
   /** For each length, the chain that ends earliest in the second text. */
   const chains: Chain[] = [];
   for (const match of matches) {
@@ -38,13 +38,13 @@ function longestOrderedChain(matches: readonly Match[]): readonly Match[] {
     }
     chains[low] = { last: match, before: chains[low - 1] };
   }
-  const ordered: Match[] = [];
+  const ordered: LineMatch[] = [];
   for (let chain = chains.at(-1); chain !== undefined; chain = chain.before) ordered.push(chain.last);
   return ordered.reverse();
 }
 
 /** Matches lines by position: all of them in ranges of one length, and otherwise the common start and end. */
-function* alignedMatches(a: readonly string[], b: readonly string[], ranges: LineRanges): Generator<Match> {
+function* alignedMatches(a: readonly string[], b: readonly string[], ranges: LineRanges): Generator<LineMatch> {
   const [aFrom, aTo, bFrom, bTo] = ranges;
   const length = Math.min(aTo - aFrom, bTo - bFrom);
   let offset = 0;
@@ -57,11 +57,11 @@ function* alignedMatches(a: readonly string[], b: readonly string[], ranges: Lin
   if (size > 0) yield { a: aTo - size, b: bTo - size, size };
 }
 
-export function* quickMatches(a: readonly string[], b: readonly string[], ranges: LineRanges): Generator<Match> {
+export function* quickMatches(a: readonly string[], b: readonly string[], ranges: LineRanges): Generator<LineMatch> {
   let [aFrom, , bFrom] = ranges;
   const [, aTo, , bTo] = ranges;
   const uniqueInB = uniqueLines(b, bFrom, bTo);
-  const anchors: Match[] = [];
+  const anchors: LineMatch[] = [];
   for (const [line, inA] of uniqueLines(a, aFrom, aTo)) {
     const inB = uniqueInB.get(line);
     if (inA !== undefined && inB !== undefined) anchors.push({ a: inA, b: inB, size: 1 });

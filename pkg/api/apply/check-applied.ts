@@ -18,11 +18,11 @@ const duplicateText = 'duplicate entries for key';
 
 /** Reports whether the fields of an update can be tracked. It may have duplicates in keyed lists. */
 export function hasShape(shape: Shape, object: JsonObject): boolean {
-  return shapeProblem(shape, object) === undefined;
+  return shapeMismatch(shape, object) === undefined;
 }
 
 /** Returns why an object does not have the shape, or undefined if it has. */
-export function shapeProblem(shape: Shape, object: JsonObject): string | undefined {
+export function shapeMismatch(shape: Shape, object: JsonObject): string | undefined {
   const problems: string[] = [];
   check(problems, '', shape, object);
   return problems.find((problem) => !problem.includes(duplicateText));

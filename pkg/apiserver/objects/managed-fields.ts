@@ -1,6 +1,6 @@
 import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
-import { shapeProblem } from '../../api/apply/check-applied.ts';
+import { shapeMismatch } from '../../api/apply/check-applied.ts';
 import { ApplyError } from '../../api/apply/errors.ts';
 import {
   applyConfiguration,
@@ -78,7 +78,7 @@ function versionsOf(table: ResourceTable, { resource }: ServedResource): Version
       if (source === undefined || wanted === undefined) return object;
       if (wanted.custom === undefined) return inVersion(wanted, toStored(source, object));
       const converted = yield* convertCustom(wanted.custom.converter, object, to);
-      const problem = shapeProblem(wanted.schema.shape, converted);
+      const problem = shapeMismatch(wanted.schema.shape, converted);
       if (problem !== undefined) throw new ApplyError('internal', problem);
       return converted;
     },
