@@ -39,6 +39,6 @@ export function servingClass(ingress: Ingress, classes: readonly IngressClass[])
   return upstream ?? classes.find((row) => !isOtherClass(row));
 }
 
-export function isServed(ingress: Ingress, classes: readonly IngressClass[]): boolean {
+export function isServedIngress(ingress: Ingress, classes: readonly IngressClass[]): boolean {
   return servingClass(ingress, classes)?.spec?.controller === ingressControllerName;
 }

@@ -1,4 +1,4 @@
-import { isServed } from '../../api/ingress-classes.ts';
+import { isServedIngress } from '../../api/ingress-classes.ts';
 import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { onRollback } from '../../base/rollbacks.ts';
@@ -86,7 +86,10 @@ export class IngressController implements LifecycleService {
     const changeCount = this.#changeCount;
     const ingresses = state.ingresses();
     if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
-    await state.watchSecrets(ingresses.filter((row) => isServed(row, state.classes())).flatMap(authSecretsOf), signal);
+    await state.watchSecrets(
+      ingresses.filter((row) => isServedIngress(row, state.classes())).flatMap(authSecretsOf),
+      signal,
+    );
     const services = state.services(namespace);
     const own = services.find(({ metadata }) => metadata.name === service);
     const ingress = planIngressFrontend(ingresses, state.classes(), state.view, ports, own, this.#certificate);

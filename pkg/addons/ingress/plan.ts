@@ -1,4 +1,4 @@
-import { ingressControllerName, isServed, requestedClass, servingClass } from '../../api/ingress-classes.ts';
+import { ingressControllerName, isServedIngress, requestedClass, servingClass } from '../../api/ingress-classes.ts';
 import { sameJson } from '../../base/same-json.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
@@ -43,7 +43,7 @@ export function planIngressFrontend(
   service: Service | undefined,
   fallback: Certificate | undefined,
 ): IngressFrontend {
-  const served = ingresses.filter((ingress) => isServed(ingress, classes));
+  const served = ingresses.filter((ingress) => isServedIngress(ingress, classes));
   const { routes, certificates, clientCas, streams, faults } = planIngresses(
     served,
     view,

@@ -1,7 +1,7 @@
 /** The annotations about the connection to a backend, and the choice of its endpoint. */
 import type { Backend, BackendProtocol, Retries, StickyCookie } from '../model.ts';
 import { InvalidAnnotation, validTemplate, type AnnotationValues } from './annotation-values.ts';
-import { parseTemplate } from './templates.ts';
+import { parseValueTemplate } from './templates.ts';
 
 const protocols: Readonly<Record<string, BackendProtocol>> = { HTTP: 'http', HTTPS: 'https', GRPC: 'h2c', GRPCS: 'h2' };
 const nginxReadTimeoutMs = 60_000;
@@ -44,7 +44,7 @@ export function backendSettings(values: AnnotationValues, isNginx: boolean): Bac
     tunnelTimeoutMs: serverTimeoutMs ?? (isNginx ? nginxReadTimeoutMs : undefined),
     connectTimeoutMs: values.durationMs('proxy-connect-timeout') || undefined,
     stickyCookie: stickyCookie(values),
-    hashKey: hashKey === undefined ? undefined : validTemplate('upstream-hash-by', parseTemplate(hashKey)),
+    hashKey: hashKey === undefined ? undefined : validTemplate('upstream-hash-by', parseValueTemplate(hashKey)),
     retries: retries(values),
   };
 }

@@ -3,7 +3,7 @@ import { hasNoEffect, parseSnippet, type Directive } from '../../../api/ingress-
 import { escapeRegex } from '../haproxy/quoting.ts';
 import type { Action, Side } from '../model.ts';
 import { InvalidAnnotation, validTemplate, type AnnotationValues } from './annotation-values.ts';
-import { parseTemplate } from './templates.ts';
+import { parseValueTemplate } from './templates.ts';
 
 const defaultCorsMethods = 'GET, PUT, POST, DELETE, PATCH, OPTIONS';
 const defaultCorsHeaders =
@@ -42,7 +42,7 @@ function snippetHeader(on: Side, name: string, text: string, adds?: 'always' | '
     throw new InvalidAnnotation(annotation, `the header "${name}" cannot be changed`);
   }
   if (text === '' && adds === undefined) return { kind: 'remove-header', on, name };
-  const value = validTemplate(annotation, parseTemplate(text.replace(/\s*\n\s*/g, ' ')));
+  const value = validTemplate(annotation, parseValueTemplate(text.replace(/\s*\n\s*/g, ' ')));
   return { kind: 'format-header', on, name, value, ...(adds !== undefined && { adds }) };
 }
 
@@ -94,7 +94,7 @@ export function headerActions(values: AnnotationValues): Readonly<Record<Side, r
   const actions = directives.filter((directive) => !hasNoEffect(directive)).flatMap(directiveActions);
   const host = values.text('upstream-vhost');
   if (host !== undefined) {
-    const value = validTemplate('upstream-vhost', parseTemplate(host));
+    const value = validTemplate('upstream-vhost', parseValueTemplate(host));
     actions.push({ kind: 'format-header', on: 'request', name: 'Host', value });
   }
   const on = (side: Side): readonly Action[] => actions.filter((action) => 'on' in action && action.on === side);

@@ -2,7 +2,7 @@
 import type { Action, Match, Route, Template } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 import { canarySplits, type Split } from './canaries.ts';
-import { isRegexRule, pathMatch, patternRanking, type Rule } from './locations.ts';
+import { isRegexRule, pathMatch, patternRanking, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
 
 /** A route whose place among equal matches is still open. */
@@ -14,7 +14,7 @@ export function respondingRoute(hostname: string, path: Match['path'], action: A
   return { hostname, match: { path }, targets: [{ weight: 1, backend: { actions: [action] } }] };
 }
 
-function splitsOf(rule: Rule, canaryRule: Rule | undefined, context: RuleContext): readonly Split[] {
+function splitsOf(rule: IngressPath, canaryRule: IngressPath | undefined, context: RuleContext): readonly Split[] {
   const backend = ruleBackend(rule, rule, context);
   const canary = canaryRule && readAnnotations(canaryRule.ingress).canary;
   if (canaryRule === undefined || canary === undefined) return [{ conditions: {}, targets: [{ weight: 1, backend }] }];
@@ -22,7 +22,7 @@ function splitsOf(rule: Rule, canaryRule: Rule | undefined, context: RuleContext
 }
 
 /** `app-root` applies to the host, whatever the paths of its Ingress. */
-function appRootRoutes(hostname: string, rules: readonly Rule[]): readonly UnorderedRoute[] {
+function appRootRoutes(hostname: string, rules: readonly IngressPath[]): readonly UnorderedRoute[] {
   const appRoot = rules.map(({ ingress }) => readAnnotations(ingress).appRoot).find((path) => path !== undefined);
   if (appRoot === undefined || appRoot === '/') return [];
   const action: Action = { kind: 'redirect-to', status: 302, location: [...origin, appRoot] };
@@ -30,7 +30,7 @@ function appRootRoutes(hostname: string, rules: readonly Rule[]): readonly Unord
 }
 
 /** nginx redirects `/docs` to `/docs/` if only the latter has a rule. */
-function slashRoutes(hostname: string, rules: readonly Rule[]): readonly UnorderedRoute[] {
+function slashRoutes(hostname: string, rules: readonly IngressPath[]): readonly UnorderedRoute[] {
   const paths = new Set(rules.map(({ path }) => path));
   return rules.flatMap(({ ingress, path }) => {
     const value = path.slice(0, -1);
@@ -41,18 +41,18 @@ function slashRoutes(hostname: string, rules: readonly Rule[]): readonly Unorder
 }
 
 /** In ingress-nginx, a request that matches no path of its host does not go on to the rules of less specific hosts. */
-function notFoundRoutes(hostname: string, rules: readonly Rule[]): readonly UnorderedRoute[] {
+function notFoundRoutes(hostname: string, rules: readonly IngressPath[]): readonly UnorderedRoute[] {
   if (hostname === '' || !rules.every(({ ingress }) => readAnnotations(ingress).isNginx)) return [];
   const action: Action = { kind: 'answer', status: 404, text: '404 page not found' };
   return [respondingRoute(hostname, { kind: 'prefix', value: '/' }, action)];
 }
 
-const isCanary = ({ ingress }: Rule): boolean => readAnnotations(ingress).canary !== undefined;
-const isSamePath = (a: Rule, b: Rule): boolean => a.path === b.path && a.isDefault === b.isDefault;
+const isCanary = ({ ingress }: IngressPath): boolean => readAnnotations(ingress).canary !== undefined;
+const isSamePath = (a: IngressPath, b: IngressPath): boolean => a.path === b.path && a.isDefault === b.isDefault;
 
 /** ingress-nginx's admission webhook rejects the later of two Ingresses with the same host and path. */
-function reportDuplicates(hostname: string, rules: readonly Rule[], { report }: RuleContext): void {
-  const owners = new Map<string, Rule['ingress']>();
+function reportDuplicates(hostname: string, rules: readonly IngressPath[], { report }: RuleContext): void {
+  const owners = new Map<string, IngressPath['ingress']>();
   for (const rule of rules.filter(({ isDefault }) => !isDefault)) {
     const key = `${rule.pathType} ${rule.path}`;
     const owner = owners.get(key) ?? rule.ingress;
@@ -67,7 +67,7 @@ function reportDuplicates(hostname: string, rules: readonly Rule[], { report }: 
 /** `allRules` are those of the oldest Ingress first. Among equal matches, an earlier route wins. */
 export function hostRoutes(
   hostname: string,
-  allRules: readonly Rule[],
+  allRules: readonly IngressPath[],
   context: RuleContext,
 ): readonly UnorderedRoute[] {
   const rules = allRules.filter((rule) => !isCanary(rule)).sort((a, b) => Number(a.isDefault) - Number(b.isDefault));

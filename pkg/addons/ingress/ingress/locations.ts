@@ -5,7 +5,7 @@ import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Match } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 
-export interface Rule {
+export interface IngressPath {
   readonly ingress: Ingress;
   readonly hostname: string;
   readonly path: string;
@@ -19,7 +19,7 @@ export function ruleHosts({ spec }: Ingress): readonly string[] {
 }
 
 /** Returns the rules of an Ingress, and its default backend. `takenHosts` have rules, and so cannot be aliases. */
-export function rulesOf(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly Rule[] {
+export function rulesOf(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly IngressPath[] {
   const { hostAliases, isNginx } = readAnnotations(ingress);
   const { rules = [], defaultBackend } = ingress.spec;
   const aliases = hostAliases.filter((alias) => !takenHosts.has(alias));
@@ -39,7 +39,7 @@ export function rulesOf(ingress: Ingress, takenHosts: ReadonlySet<string>): read
   ];
 }
 
-export function isRegexRule({ ingress, path, isDefault }: Rule): boolean {
+export function isRegexRule({ ingress, path, isDefault }: IngressPath): boolean {
   return !isDefault && needsRegex(readAnnotations(ingress).values, path);
 }
 
@@ -48,12 +48,12 @@ const encoded = (path: string): string =>
   path.replace(/[^!-~]+/g, (text) => encodeURIComponent(Buffer.from(text).toString()));
 
 /** Returns the path as a case-insensitive PCRE pattern for the start of a path, unless it is invalid. */
-export function pathPattern({ path }: Rule): string | undefined {
+export function pathPattern({ path }: IngressPath): string | undefined {
   return isPathPattern(encoded(path)) ? `^(?:${toPcre(encoded(path))})` : undefined;
 }
 
 /** Returns undefined if the path should be a regular expression, but is invalid. */
-export function pathMatch(rule: Rule, isRegexHost: boolean): Match['path'] | undefined {
+export function pathMatch(rule: IngressPath, isRegexHost: boolean): Match['path'] | undefined {
   if (isRegexHost && !rule.isDefault) {
     const value = pathPattern(rule);
     return value === undefined ? undefined : { kind: 'regex', value, ignoreCase: true };
@@ -65,7 +65,7 @@ export function pathMatch(rule: Rule, isRegexHost: boolean): Match['path'] | und
 }
 
 /** Returns a function that ranks the patterns of a host: the longest first, and then in reverse alphabetical order. */
-export function patternRanking(rules: readonly Rule[]): (rule: Rule) => number {
+export function patternRanking(rules: readonly IngressPath[]): (rule: IngressPath) => number {
   const paths = [...new Set(rules.map(({ path }) => path))].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
   const ranks = new Map(paths.map((path, index) => [path, index + 1]));
   return ({ path, isDefault }) => (isDefault ? 0 : (ranks.get(path) ?? 0));

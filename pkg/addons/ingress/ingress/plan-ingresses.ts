@@ -7,7 +7,7 @@ import { readAnnotations } from './annotations.ts';
 import type { IngressPorts } from './auth-annotations.ts';
 import { hostRoutes, respondingRoute, type UnorderedRoute } from './host-routes.ts';
 import { IngressAccess, oldestFirst } from './ingress-access.ts';
-import { ruleHosts, rulesOf, type Rule } from './locations.ts';
+import { ruleHosts, rulesOf, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
 
 export interface IngressPlan {
@@ -36,7 +36,7 @@ export function planIngresses(
   const faults = ingresses.flatMap(annotationProblems);
   const hostnames = new Set(ingresses.flatMap(ruleHosts));
   const rules = ingresses.flatMap((ingress) => rulesOf(ingress, hostnames));
-  const rulesByHost = new Map<string, Rule[]>();
+  const rulesByHost = new Map<string, IngressPath[]>();
   for (const rule of rules) rulesByHost.set(rule.hostname, [...(rulesByHost.get(rule.hostname) ?? []), rule]);
   const context: RuleContext = {
     view,
@@ -69,7 +69,7 @@ function annotationProblems(ingress: Ingress): IngressProblem[] {
 }
 
 /** For ingress-nginx, any `tls` section in any Ingress of the host counts, even one for other hosts. */
-function hasCertificate({ ingress, hostname }: Rule, hostRules: readonly Rule[]): boolean {
+function hasCertificate({ ingress, hostname }: IngressPath, hostRules: readonly IngressPath[]): boolean {
   if (readAnnotations(ingress).isNginx) {
     return hostname !== '' && hostRules.some((rule) => (rule.ingress.spec.tls ?? []).length > 0);
   }
@@ -101,7 +101,7 @@ function wwwRoutes(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly 
 }
 
 /** As in ingress-nginx, a host's TLS connections go to the backend of its path `/`. */
-function passedThrough(ingress: Ingress, rules: readonly Rule[], context: RuleContext): readonly Stream[] {
+function passedThrough(ingress: Ingress, rules: readonly IngressPath[], context: RuleContext): readonly Stream[] {
   const { passesTlsThrough, sourceChecks, canary } = readAnnotations(ingress);
   if (!passesTlsThrough) return [];
   const roots = rules.filter((rule) => rule.ingress === ingress && rule.hostname !== '' && rule.path === '/');

@@ -4,15 +4,15 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Action, Backend, HttpsPorts } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 import { isAcmeChallenge, type IngressAccess } from './ingress-access.ts';
-import { pathPattern, type Rule } from './locations.ts';
+import { pathPattern, type IngressPath } from './locations.ts';
 import { resolveBackend, type BackendProblem } from './service-backend.ts';
 
 export interface RuleContext {
   readonly view: ClusterView;
   readonly access: IngressAccess;
   readonly httpsPorts: HttpsPorts;
-  readonly hasCertificate: (rule: Rule) => boolean;
-  readonly report: (rule: Pick<Rule, 'ingress'>, problem: BackendProblem) => void;
+  readonly hasCertificate: (rule: IngressPath) => boolean;
+  readonly report: (rule: Pick<IngressPath, 'ingress'>, problem: BackendProblem) => void;
 }
 
 interface Checks {
@@ -23,7 +23,7 @@ interface Checks {
 const unavailable = (text: string): Action => ({ kind: 'answer', status: 503, text });
 
 /** Returns undefined if the authentication is invalid. */
-function authentication(rule: Rule, { access, report }: RuleContext): Checks | undefined {
+function authentication(rule: IngressPath, { access, report }: RuleContext): Checks | undefined {
   const { passesTlsThrough, isNginx } = readAnnotations(rule.ingress);
   const isChallenge = isAcmeChallenge(rule.path);
   const resolved = access.of(rule.ingress, rule.hostname, isChallenge);
@@ -41,14 +41,14 @@ function authentication(rule: Rule, { access, report }: RuleContext): Checks | u
   return { connection, request: hasPassword ? [...requests, hidePassword] : requests };
 }
 
-function httpsRedirect(rule: Rule, checks: Checks, context: RuleContext): readonly Action[] {
+function httpsRedirect(rule: IngressPath, checks: Checks, context: RuleContext): readonly Action[] {
   const { redirectToHttps, passesTlsThrough, keepsTrailingSlash } = readAnnotations(rule.ingress);
   const hasTls = passesTlsThrough || checks.connection.length > 0 || context.hasCertificate(rule);
   if (isAcmeChallenge(rule.path) || !(redirectToHttps ?? hasTls)) return [];
   return [{ kind: 'require-https', ports: context.httpsPorts, keepsTrailingSlash }];
 }
 
-function rewrite(rule: Rule): readonly Action[] {
+function rewrite(rule: IngressPath): readonly Action[] {
   const { values, forwardedPrefix } = readAnnotations(rule.ingress);
   const target = rule.isDefault ? undefined : rewriteTarget(values, rule.path);
   const pattern = pathPattern(rule);
@@ -57,14 +57,14 @@ function rewrite(rule: Rule): readonly Action[] {
 }
 
 /** A session cookie is valid below the rule's path, unless that is a pattern. */
-function withCookiePath(backend: Backend, { path }: Rule): Backend {
+function withCookiePath(backend: Backend, { path }: IngressPath): Backend {
   const { stickyCookie } = backend;
   if (stickyCookie === undefined || stickyCookie.path !== undefined) return backend;
   return { ...backend, stickyCookie: { ...stickyCookie, path: /^[\w.~/-]+$/.test(path) ? path : '/' } };
 }
 
 /** `destination` is the rule that names the Service. A canary has only that, and the annotations of `rule`. */
-export function ruleBackend(rule: Rule, destination: Rule, context: RuleContext): Backend {
+export function ruleBackend(rule: IngressPath, destination: IngressPath, context: RuleContext): Backend {
   const settings = readAnnotations(rule.ingress);
   if (settings.rejection !== undefined) return { actions: [unavailable('this Ingress has an unsupported annotation')] };
   const checks = authentication(rule, context);

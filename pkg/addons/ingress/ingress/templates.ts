@@ -50,7 +50,7 @@ export function parseUrlTemplate(text: string): Template | string {
 }
 
 /** As `parseUrlTemplate`, for a text that can also contain the request's headers, cookies and parameters. */
-export function parseTemplate(text: string): Template | string {
+export function parseValueTemplate(text: string): Template | string {
   if (text.length > 4096) return 'a value must have at most 4,096 characters';
   return parse(text, (name) => fixedPart(name) ?? fieldPart(name));
 }
