@@ -9,23 +9,32 @@ import type { Session } from './session.ts';
 import { cacheFiles, cacheOf } from '../../pkg/cluster/state/layout.ts';
 import { withoutGoneCas } from '../../pkg/cluster/host/host-paths.ts';
 
-function imageBuildOf(line: CommandLine, session: Session): ImageBuild {
+/** Runs a build in the cluster's cache, while no other command writes to it. */
+function withImageBuild(
+  line: CommandLine,
+  session: Session,
+  build: (target: ImageBuild) => Promise<void>,
+): Promise<void> {
   const { cluster, host } = selectCluster(line, session);
   const caFiles = session.directory?.request.spec.caFiles ?? withoutGoneCas(cluster.spec).spec.caFiles;
-  return { ...host, stateDirectory: cluster.stateDirectory, caFiles };
+  return cluster.locked(() => build({ ...host, stateDirectory: cluster.stateDirectory, caFiles }));
 }
 
-export async function buildAllImages(line: CommandLine, session: Session): Promise<void> {
-  const target = imageBuildOf(line, session);
-  const layout = await buildImages({ ...target, keepsPackages: true });
-  await target.progress.phase('images unpacked', (detail) =>
-    unpackImages(cacheOf(target.stateDirectory), layout, detail),
-  );
+export function buildAllImages(line: CommandLine, session: Session): Promise<void> {
+  return withImageBuild(line, session, async (target) => {
+    const layout = await buildImages({ ...target, keepsPackages: true });
+    await target.progress.phase('images unpacked', (detail) =>
+      unpackImages(cacheOf(target.stateDirectory), layout, detail),
+    );
+  });
 }
 
-export async function writeNodeImage(line: CommandLine, session: Session): Promise<void> {
-  const target = imageBuildOf(line, session);
-  const file = cacheFiles.nodeImage.pathIn(cacheOf(target.stateDirectory));
-  await buildNodeImage(target, (archive) => replaceFile(file, (handle) => writeFile(handle, archive), { mode: 0o644 }));
-  session.print(`for "docker load": ${file}`);
+export function writeNodeImage(line: CommandLine, session: Session): Promise<void> {
+  return withImageBuild(line, session, async (target) => {
+    const file = cacheFiles.nodeImage.pathIn(cacheOf(target.stateDirectory));
+    await buildNodeImage(target, (archive) =>
+      replaceFile(file, (handle) => writeFile(handle, archive), { mode: 0o644 }),
+    );
+    session.print(`for "docker load": ${file}`);
+  });
 }
