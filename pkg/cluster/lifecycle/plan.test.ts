@@ -81,10 +81,14 @@ test.each([
   ['the snapshot', undefined, {}, { saved }, { spec: { controlPlanes: 3 } }],
   ['a taken port', stored, {}, { freePort: 7001 }, { spec: { apiPort: 7001 }, hasAnyPort: true }],
   ['--api-port', stored, { apiPort: 8000 }, { freePort: 7001 }, { spec: { apiPort: 8000 }, hasAnyPort: false }],
-  ['the port that is held', stored, { apiPort: 8000 }, { holdsApiPort: true }, { spec: { apiPort: 7000 } }],
+  ['the port that is held', stored, {}, { holdsApiPort: true, freePort: 7001 }, { spec: { apiPort: 7000 } }],
   ['an unfinished creation', incomplete, { workers: 3 }, {}, { spec: { workers: 3, apiPort: 7000 } }],
 ] as const)('the record reflects %s', (_, record, changes, observed, expected) => {
   expect(plan(record, { changes }, observed).record).toMatchObject(expected);
+});
+
+test('a running cluster cannot get another API port', () => {
+  expect(() => plan(stored, { changes: { apiPort: 8000 } }, { holdsApiPort: true })).toThrow('runs on port 7000');
 });
 
 test('a start changes the settings that the table marks as changeable', () => {

@@ -78,6 +78,7 @@ export function planCluster(stored: ClusterRecord | undefined, given: ClusterReq
   checkSpec(spec, { ...request.changes, offline: spec.offline });
   if (kept !== undefined && observed.state !== 'none') rejectOtherNodes(request.changes, kept.spec);
   if (existing !== undefined) rejectFixedSettings(request.changes, existing.spec);
+  if (existing !== undefined && observed.holdsApiPort === true) rejectOtherApiPort(request.changes, existing.spec);
 
   const before = existing === undefined ? specOfCopy(name, spec, request, observed) : existing.spec;
   const onFailure = request.cleansUp === true && existing === undefined ? 'delete' : 'keep';
@@ -195,6 +196,15 @@ function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: Comple
       `omit --control-planes to keep using it, ${orDelete}`,
     );
   }
+}
+
+function rejectOtherApiPort({ apiPort }: ClusterSpec, present: CompleteSpec): void {
+  if (apiPort === undefined || apiPort === present.apiPort) return;
+  throw new ClusterError(
+    'port-taken',
+    `the API server runs on port ${present.apiPort}, and can move to port ${apiPort} only while the cluster is stopped`,
+    'run "coxswain stop" first, or omit --api-port',
+  );
 }
 
 function rejectFixedSettings(changes: ClusterSpec, present: CompleteSpec): void {

@@ -195,7 +195,6 @@ export const settings = {
     default: { computed: 'a free port, or 6443 for an unnamed cluster' },
     description: 'Publish the API server on this port of 127.0.0.1.',
     changeDescription: 'Move the API server of a stopped cluster to this port of 127.0.0.1.',
-    isIgnorable: true,
   }),
   podNetworkCidr: setting({
     ...ofCluster,
