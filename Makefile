@@ -201,7 +201,7 @@ hosts: ## Run the quick start on Debian and Ubuntu root filesystems (HOSTS; need
 	@test/platforms/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
 	@$(if $(HOSTS),,$(MAKE) --no-print-directory kernel)
 
-simulated-hosts: node_modules cached-images ## Run a cluster on simulations of Fedora, WSL 2 and macOS (SIMULATE; needs root)
+simulated-hosts: node_modules cached-images ## Run a cluster on simulations of Ubuntu, Fedora, WSL 2 and macOS (SIMULATE; needs root)
 	@test/platforms/hosts/simulated.sh $(SIMULATE)
 
 kernel: node_modules cached-images ## Create clusters on Debian's kernel in QEMU (DRIVERS, PROJECTS, E2E_TEST, IMAGES, MANIFESTS; needs root)

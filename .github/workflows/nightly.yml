@@ -32,6 +32,7 @@ jobs:
           - { stage: cri }
           - { stage: upgrade, history: true }
           - { stage: macos }
+          - { stage: distributions }
           - { stage: hosts }
           - { stage: readme-hosts, micromamba: true }
           - { stage: new-seeds }

@@ -21,8 +21,7 @@ AsyncLocalStorage.prototype.run = function (...args) {
 module.exports = class Environment extends TestEnvironment {
   constructor(config, context) {
     const { createContext } = vm;
-    // Node.js 22.3 to 22.7 lack the constant. They get Jest's own context.
-    vm.createContext = (proxy) => createContext(vm.constants?.DONT_CONTEXTIFY ?? proxy);
+    vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
     try {
       super(config, context);
     } finally {

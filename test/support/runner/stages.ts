@@ -209,6 +209,12 @@ export const longStages: readonly Stage[] = [
     sharing: 'none',
   },
   {
+    name: 'distributions',
+    command: make('simulated-hosts', 'SIMULATE=ubuntu fedora wsl hardened'),
+    needs: ['make', 'ip', 'root', 'rootless nodes'],
+    sharing: 'none',
+  },
+  {
     name: 'hosts',
     command: ['test/platforms/hosts/run.sh', 'quick'],
     needs: ['git', 'debootstrap', 'root', 'nodes'],
