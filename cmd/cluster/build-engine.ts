@@ -24,6 +24,9 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         nodes: async () => (await cluster.status()).nodes,
         pruneAdvice: () => clusterPruneAdvice(stateDirectory),
         isClusterOfClients: (socket) => tilt.isThisCluster(socket),
+        substitutesRoot: cluster.spec.extraArgs.some(
+          ({ component, name, value }) => component === 'kubelet' && name === 'substitute-root' && value !== 'false',
+        ),
         load: (layout) => cluster.load([layout]),
       },
       signal,

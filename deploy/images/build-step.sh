@@ -21,9 +21,19 @@ adapt_bundle() {
   cp /etc/resolv.conf "$1/resolv.conf"
   chmod 644 "$1/hosts" "$1/resolv.conf"
   printf '%s\n' "$spec" | sed -f /etc/spec-edits.sed > "$1/config.json"
-  # With one ID, /dev/pts cannot belong to the group "tty".
   { read -r _ _ count; read -r more || true; } < /proc/self/uid_map
-  [ "$count$more" != 1 ] || sed -i 's/,"gid=5"//' "$1/config.json"
+  [ "$count$more" != 1 ] || adapt_to_one_id "$1/config.json"
+}
+
+adapt_to_one_id() {
+  user=$(jq '.process.user.uid // 0' "$1")
+  if [ "$user" != 0 ] && [ ! -e /etc/substitute-root ]; then
+    echo "cannot run this step as user $user, because your user has no subordinate IDs" >&2
+    echo 'run "coxswain doctor" for the fix, or create the cluster with --arg=kubelet:--substitute-root=true' >&2
+    exit 1
+  fi
+  # /dev/pts cannot belong to the group "tty".
+  sed -i 's/,"gid=5"//' "$1"
 }
 
 previous=

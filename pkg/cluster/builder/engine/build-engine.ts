@@ -43,6 +43,8 @@ export interface EngineCluster extends BuildTarget {
   readonly pruneAdvice: () => Promise<string | undefined>;
   /** Whether the clients of a socket deploy to this cluster. */
   readonly isClusterOfClients: (socket: string) => boolean;
+  /** Whether a step that asks for another user runs as root on a host with a single ID, as containers then do. */
+  readonly substitutesRoot: boolean;
   readonly logger: Logger;
 }
 
@@ -73,7 +75,8 @@ export interface EngineEvents {
 
 const resolveMsMax = 30_000;
 
-async function collectFiles({ config, deployDirectory, env }: EngineSetup, node: ClusterNode): Promise<BuilderFiles> {
+async function collectFiles(setup: EngineSetup, node: ClusterNode): Promise<BuilderFiles> {
+  const { config, deployDirectory, env, substitutesRoot } = setup;
   return engineFiles({
     mirrors: config.network.mirrors,
     cas: await hostCaBundle(env, config.network.caFiles),
@@ -81,6 +84,7 @@ async function collectFiles({ config, deployDirectory, env }: EngineSetup, node:
     hosts: await node.readFile('/etc/hosts'),
     specEdits: atimeSpecEdits(),
     stepScript: await readFile(path.join(deployDirectory, 'images/build-step.sh'), 'utf8'),
+    substitutesRoot,
   });
 }
 

@@ -18,6 +18,7 @@ export interface EngineSettings {
   readonly specEdits: readonly string[];
   /** The text of deploy/images/build-step.sh. */
   readonly stepScript: string;
+  readonly substitutesRoot: boolean;
 }
 
 const gatewayUrl = `http://127.0.0.1:${gatewayPort}`;
@@ -77,6 +78,7 @@ export function engineFiles(settings: EngineSettings): BuilderFiles {
     '/etc/node-hosts': settings.hosts,
     '/etc/resolv.conf': settings.resolvConf,
     '/etc/spec-edits.sed': settings.specEdits.join('\n'),
+    ...(settings.substitutesRoot && { '/etc/substitute-root': '' }),
     '/etc/ssl/certs/ca-certificates.crt': settings.cas,
     '/opt/bin/runc': settings.stepScript,
   };
