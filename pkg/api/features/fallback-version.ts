@@ -4,7 +4,7 @@ import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes
 import { kinds } from '../../generated/schema.ts';
 import { rowsIn } from '../../generated/versioned-schema.ts';
 import { readFeatures } from './read-features.ts';
-import { type Flag, pairsOfFlag } from './supported-gates.ts';
+import { type FlagValue, pairsOfFlag } from './supported-gates.ts';
 
 export interface VersionChoice {
   readonly version: KubernetesVersion;
@@ -17,7 +17,7 @@ function servesApi(version: KubernetesVersion, groupVersion: string): boolean {
 }
 
 /** Throws for a gate that the version rejects, and for a requested API that it no longer has. */
-function checkFlags(flags: readonly Flag[], version: KubernetesVersion): void {
+function checkFlags(flags: readonly FlagValue[], version: KubernetesVersion): void {
   readFeatures(pairsOfFlag(flags, 'feature-gates'), version);
   for (const [api, value] of pairsOfFlag(flags, 'runtime-config')) {
     if (value !== 'false' && servesApi(unrecordedVersion, api) && !servesApi(version, api)) {
@@ -32,7 +32,7 @@ function checkFlags(flags: readonly Flag[], version: KubernetesVersion): void {
  */
 export function chooseVersion(
   defaultVersion: KubernetesVersion,
-  flags: readonly Flag[],
+  flags: readonly FlagValue[],
   check: (version: KubernetesVersion) => unknown = () => undefined,
 ): VersionChoice {
   const objectionOf = (version: KubernetesVersion): string | undefined => {

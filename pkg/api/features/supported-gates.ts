@@ -53,13 +53,13 @@ const tuningGates: ReadonlySet<string> = new Set([
   'WatchListClientConcurrentDecoding',
 ]);
 
-export interface Flag {
+export interface FlagValue {
   readonly name: string;
   readonly value?: string | undefined;
 }
 
 /** Returns the pairs of a flag such as --feature-gates=A=true,B=false. */
-export function pairsOfFlag(flags: readonly Flag[], flagName: string): ReadonlyMap<string, string> {
+export function pairsOfFlag(flags: readonly FlagValue[], flagName: string): ReadonlyMap<string, string> {
   const pairs = flags.flatMap(({ name, value = '' }) => (name === flagName && value !== '' ? value.split(',') : []));
   return new Map(
     pairs.map((pair) => {
@@ -81,6 +81,6 @@ export function requireSupportedGates(gates: ReadonlyMap<string, string>, versio
 }
 
 /** Like `requireSupportedGates`, for the flags of one or more components. */
-export function requireSupportedGateFlags(flags: readonly Flag[], version: KubernetesVersion): void {
+export function requireSupportedGateFlags(flags: readonly FlagValue[], version: KubernetesVersion): void {
   for (const flag of flags) requireSupportedGates(pairsOfFlag([flag], 'feature-gates'), version);
 }
