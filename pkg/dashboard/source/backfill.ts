@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/errors.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
 import { idOf, type ObjectId } from '../../history/change.ts';
@@ -22,13 +23,21 @@ export interface Backfill {
   readonly isCompacted: boolean;
 }
 
+/** A server can list older revisions from etcd than it can watch from its cache, for example after a restart. */
+interface TooOld {
+  readonly oldestWatchable: number;
+}
+
+/** A cache can drop more revisions between two attempts. */
+const attemptsMax = 3;
+
 /** Returns the changes that lead from one listing to a later one, or undefined if some are missing. */
 async function replay(
   transport: BrowserTransport,
   from: Listing,
   to: Listing,
   signal: AbortSignal,
-): Promise<readonly NewChange[] | undefined> {
+): Promise<readonly NewChange[] | TooOld | undefined> {
   const versionsOf = ({ objects }: Listing): Map<ObjectId, string | undefined> =>
     new Map(objects.map(([id, { metadata }]) => [id, metadata.resourceVersion]));
   const [old, wanted] = [versionsOf(from), versionsOf(to)];
@@ -56,6 +65,11 @@ async function replay(
   try {
     const path = pathOf(to.collection, { watch: '1', resourceVersion: String(from.revision) });
     await watchBySocket(transport, path, onEvent, done.signal, () => waitForIdle());
+  } catch (err) {
+    const floor = /too old resource version: \d+ \((\d+)\)/.exec(errorMessage(err))?.[1];
+    if (floor === undefined) throw err;
+    // A collection that has not changed must not shorten the history of the others.
+    if (pending.size > 0) return { oldestWatchable: Number(floor) };
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', finish);
@@ -75,17 +89,33 @@ export async function backfill(
   const [smallest] = listings.toSorted((a, b) => a.objects.length - b.objects.length);
   if (smallest === undefined) return undefined;
   const latest = Math.min(...listings.map(({ revision }) => revision));
-  const oldest = await oldestRevision(transport, latest, signal, pathOf(smallest.collection, { limit: '1' }));
+  let oldest = await oldestRevision(transport, latest, signal, pathOf(smallest.collection, { limit: '1' }));
+  for (let attempt = 0; attempt < attemptsMax && oldest <= latest; attempt++) {
+    const result = await backfillFrom(transport, listings, oldest, signal);
+    if (result === undefined || 'changes' in result) return result;
+    oldest = result.oldestWatchable;
+  }
+  return undefined;
+}
+
+async function backfillFrom(
+  transport: BrowserTransport,
+  listings: readonly Listing[],
+  oldest: number,
+  signal: AbortSignal,
+): Promise<Backfill | TooOld | undefined> {
   const parts = await Promise.all(
-    listings.map(async (listing) => {
+    listings.map(async (listing): Promise<Omit<Backfill, 'isCompacted'> | TooOld | undefined> => {
       if (listing.revision === oldest) return { initial: listing.objects, changes: [] };
       const old = await listCollection(transport, listing.collection, signal, oldest);
       if (typeof old !== 'object') return undefined;
       const changes = await replay(transport, old, listing, signal);
-      return changes && { initial: old.objects, changes };
+      return changes === undefined || 'oldestWatchable' in changes ? changes : { initial: old.objects, changes };
     }),
   );
-  const complete = parts.filter((part) => part !== undefined);
+  const floors = parts.flatMap((part) => (part && 'oldestWatchable' in part ? part.oldestWatchable : []));
+  if (floors.length > 0) return { oldestWatchable: Math.max(...floors) };
+  const complete = parts.filter((part) => part !== undefined && 'changes' in part);
   if (complete.length < parts.length) return undefined;
   return {
     initial: complete.flatMap(({ initial }) => initial),

@@ -18,6 +18,8 @@ class FakeServer implements BrowserTransport {
   /** Returns the status of a request. A promise that does not settle makes the request hang. */
   statusOf: (url: URL) => number | Promise<number> = () => 200;
   rejectsWatches = false;
+  /** Lists can go back further than this. */
+  oldestWatchable = 1;
   readonly sockets: { readonly url: URL; readonly socket: BrowserSocket; isOpen: boolean }[] = [];
 
   async send({ path }: { readonly path: string }): ReturnType<BrowserTransport['send']> {
@@ -49,7 +51,12 @@ class FakeServer implements BrowserTransport {
     setTimeout(() => {
       if (this.rejectsWatches) return (socket.onclose as (() => void) | null)?.();
       socket.onopen?.(new Event('open'));
-      const isReplay = url.pathname.endsWith('/pods') && url.searchParams.get('resourceVersion') === '1';
+      const since = Number(url.searchParams.get('resourceVersion'));
+      if (since < this.oldestWatchable) {
+        const message = `too old resource version: ${since} (${this.oldestWatchable})`;
+        return this.#emit(socket, 'ERROR', { kind: 'Status', code: 410, reason: 'Expired', message });
+      }
+      const isReplay = url.pathname.endsWith('/pods') && since === this.oldestWatchable;
       for (const [type, object] of isReplay ? this.events : []) this.#emit(socket, type, object);
       return undefined;
     });
@@ -67,7 +74,7 @@ class FakeServer implements BrowserTransport {
     // There is nothing to close.
   }
 
-  #emit(socket: BrowserSocket, type: string, object: ApiObject): void {
+  #emit(socket: BrowserSocket, type: string, object: object): void {
     socket.onmessage?.(new MessageEvent('message', { data: JSON.stringify({ type, object }) }));
   }
 }
@@ -158,6 +165,16 @@ test('a compaction after the search for the oldest revision only loses the histo
   await run(1000);
   expect(cluster.connection).toMatchObject({ isReady: true, lostSince: undefined, isCompacted: true });
   expect(podsNow()).toEqual(['web@40']);
+});
+
+test('loads the history since a restart, before which the server can list but not watch', async () => {
+  server.oldestWatchable = 30;
+  server.initial = [pod('web', 1)];
+  server.current = [pod('web', 40)];
+  server.events = [['MODIFIED', pod('web', 40)]];
+  await run(2000);
+  expect(cluster.connection).toMatchObject({ hasHistory: true, isCompacted: true });
+  expect(history.changes.map(({ revision }) => revision)).toEqual([40]);
 });
 
 test('falls back to one namespace if pods cannot be listed across namespaces', async () => {
