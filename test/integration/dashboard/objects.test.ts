@@ -110,6 +110,8 @@ const drawerText = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator('.drawer-body').getByText(text).first().waitFor();
 
 async function saveAndOpenRecording(page: Page): Promise<void> {
+  // Chromium logs a warning for each watch that is closed while it connects.
+  await page.getByText('Loading history').waitFor({ state: 'detached' });
   const download = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save a recording' }).click();
   await page.locator('input[type=file]').setInputFiles(await (await download).path());
@@ -463,6 +465,19 @@ test('the time of an outage is a gap, also in a recording', async () => {
   await page.getByRole('button', { name: 'Back to the cluster' }).click();
   await page.getByRole('button', { name: 'Live' }).waitFor();
   await link(page, 'web').waitFor();
+});
+
+test('a recording says that it hides the values of variables', async () => {
+  await kubectl('run masked --image=nginx:1.27 --env=PASSWORD=hunter2');
+  stopAfterTest.push(async () => void (await kubectl('delete pod masked --now')));
+  const page = await open();
+  await link(page, 'masked').waitFor();
+  await saveAndOpenRecording(page);
+  await link(page, 'masked').click();
+  await openTab(page, 'YAML');
+  await drawerText(page, 'kind: Pod');
+  await drawerText(page, 'The recording hides values');
+  expect(await page.content()).not.toContain('hunter2');
 });
 
 test('the full URL works in a tab that was opened without the token', async () => {
