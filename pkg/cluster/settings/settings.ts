@@ -183,7 +183,7 @@ export const settings = {
     ...ofHost,
     flag: 'driver',
     type: oneOf(driverNames, parseDriver),
-    default: { computed: 'the first that works' },
+    default: { computed: 'the first that works, preferring one that can run containers as any user' },
     description: 'Run nodes with the namespaces, docker or vagrant driver.',
     drivers: driverNames,
     isChangeable: false,
