@@ -16,7 +16,7 @@ if [ "$(id -u)" = 0 ]; then
   export HOME=/srv/clones/home
   mkdir -m 750 "$HOME"
   if [ "$user" != root ]; then
-    useradd --home-dir "$HOME" --user-group dev
+    /usr/sbin/useradd --home-dir "$HOME" --user-group dev
     if [ "$user" = single-id ]; then truncate --size=0 /etc/subuid /etc/subgid; fi
     chown dev: "$HOME"
     exec setpriv --reuid=dev --regid=dev --clear-groups bash "$0" "$user"
