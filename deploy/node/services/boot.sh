@@ -2,6 +2,7 @@
 # Usage: boot.sh NAME...
 #
 # Starts these services without waiting for them. pkg/systemd/units/boot.ts has saved their settings.
+# shellcheck disable=SC2154 # the files of this directory share their variables
 . "${0%/*}/state.sh"
 
 # All jobs exist before the first service looks for those that come before it.
