@@ -351,7 +351,7 @@ describe('the inputs of the built-in images', () => {
 
   test('cause only warnings if they are optional, and are tried again once by each later build', async () => {
     mirror.fault = ({ url = '' }, response) => /bullseye|busybox/.test(url) && response.writeHead(503).end();
-    expect(await fetchAll()).toEqual([expect.stringMatching(/bullseye.*503/), expect.stringMatching(/busybox.*503/)]);
+    expect(await fetchAll()).toEqual([expect.stringMatching(/busybox.*503/), expect.stringMatching(/bullseye.*503/)]);
     expect(complete()).toEqual(['trixie', 'bookworm']);
     writeFileSync(path.join(mirror.home, 'state'), '');
     mirror.requests.length = 0;
