@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 
 const root = path.resolve(__dirname, '../../..');
 const script = readFileSync(process.env['BENCH_LAUNCHER'] ?? path.join(root, 'deploy/images/coxswain.sh'), 'utf8');
@@ -14,6 +15,8 @@ export function launch(
   flags: readonly string[],
   node = process.execPath,
 ): readonly string[] {
-  const text = script.replace(/\/\S+\/coxswain\.cjs/g, bundle).replace(/\bnode(?= )/g, node);
+  const text = script
+    .replace(/\/\S+\/coxswain\.cjs/g, () => shellQuote(bundle))
+    .replace(/\bnode(?= )/g, () => shellQuote(node));
   return ['/bin/sh', '-c', text, 'coxswain', name, ...flags];
 }
