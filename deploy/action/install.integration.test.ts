@@ -52,7 +52,9 @@ afterAll(() => {
 });
 
 beforeEach(async () => {
-  const command = `console.log('released, with', require('${nodePackage}/package.json').name)`;
+  const command = `console.log('released, with', require('${nodePackage}/package.json').name);
+    const [verb, flag, bin] = process.argv.slice(2);
+    if (verb === 'kind' && flag === '--install') require('fs').writeFileSync(bin + '/kind', '#!/bin/sh', { mode: 0o755 });`;
   assets.clear();
   assets.set(mainArchive, await npmArchive('coxswain', { 'deploy/package/command.cjs': command }));
   assets.set(nodeArchive, await npmArchive(nodePackage));
