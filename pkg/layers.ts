@@ -7,11 +7,12 @@
  * 2. Clients and storage
  * 3. Kubernetes components and add-ons
  * 4. The simulator, the embedded control plane and the playground
- * 5. Clusters with containers, and front ends
- * 6. Commands, build scripts and tests
+ * 5. The parts of a cluster with containers: its model, its host, its images and its links to the host
+ * 6. The cluster manager, and front ends
+ * 7. Commands, build scripts and tests
  */
 export interface PackageRule {
-  readonly layer: 0 | 1 | 2 | 3 | 4 | 5 | 6;
+  readonly layer: 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7;
   /** The package uses no clock, randomness, I/O or `node:` module. */
   readonly pure?: true;
   /** Marks an optional feature and describes it. Only commands and the files in `wiring` may import the package. */
@@ -21,7 +22,7 @@ export interface PackageRule {
 }
 
 /** In these layers, the components do not import each other. They meet only through their protocols. */
-export const layersOfComponents: readonly PackageRule['layer'][] = [3, 5];
+export const layersOfComponents: readonly PackageRule['layer'][] = [3, 6];
 
 /**
  * The subpackages of the large components, from the top down. Each imports only from later ones, and not from the
@@ -41,11 +42,13 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
   // From the commands down to the configuration.
   'pkg/kubeadm': words(`
     join init upgrade reset etcd preflight control-plane cluster kubelet pki plan node connections phases config`),
-  // From the user's named clusters down to the configuration.
+  // From the user's clusters down to the migrations of their files.
   'pkg/cluster': words(`
-    named testcontainers operations lifecycle backends upgrade shutdown quick checkpoint snapshot builder bootstrap
-    drivers/legacy-docker drivers/namespaces drivers/docker drivers/vagrant migration forwarding tunnel rootfs images
-    host state settings config contracts`),
+    named testcontainers operations lifecycle backends upgrade shutdown quick checkpoint saved bootstrap
+    drivers/legacy-docker drivers/namespaces drivers/docker drivers/vagrant migration`),
+  // From the stored files down to the interfaces.
+  'pkg/cluster-model': words('state settings config contracts'),
+  'pkg/host-network': words('uplink forwarding tunnel'),
 };
 
 function words(text: string): readonly string[] {
@@ -120,17 +123,24 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/embedded': { layer: 4 },
   'pkg/playground': { layer: 4 },
 
-  'pkg/cluster': { layer: 5 },
-  'pkg/crictl': { layer: 5 },
-  'pkg/what-if': { layer: 5 },
-  'pkg/check-operator': { layer: 5 },
-  'pkg/dashboard': { layer: 5 },
-  'pkg/dashboard/lessons': { layer: 5, pure: true },
-  'pkg/dashboard/model': { layer: 5, pure: true },
+  'pkg/cluster-model': { layer: 5 },
+  'pkg/host': { layer: 5 },
+  'pkg/images': { layer: 5 },
+  'pkg/rootfs': { layer: 5 },
+  'pkg/host-network': { layer: 5 },
+  'pkg/builder': { layer: 5 },
 
-  cmd: { layer: 6 },
-  deploy: { layer: 6 },
-  test: { layer: 6 },
+  'pkg/cluster': { layer: 6 },
+  'pkg/crictl': { layer: 6 },
+  'pkg/what-if': { layer: 6 },
+  'pkg/check-operator': { layer: 6 },
+  'pkg/dashboard': { layer: 6 },
+  'pkg/dashboard/lessons': { layer: 6, pure: true },
+  'pkg/dashboard/model': { layer: 6, pure: true },
+
+  cmd: { layer: 7 },
+  deploy: { layer: 7 },
+  test: { layer: 7 },
 };
 
 /** The subpackages of a stack are in the layer of their component. */

@@ -28,7 +28,7 @@ import {
 import { otherToolsHint } from './other-tools.ts';
 import { directoryReports } from './reports.ts';
 import { Session, type Action } from './session.ts';
-import { defaultStateDirectory } from '../../pkg/cluster/state/layout.ts';
+import { defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
 
 interface Alias {
   readonly summary: string;

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
+import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 
 /** Prints the cause and the fix of a ClusterError, and sets the exit code. */
 export async function reportingClusterErrors(

@@ -1,5 +1,5 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { addOnsOfPhases, atCommas } from '../../pkg/cluster/settings/setting-types.ts';
+import { addOnsOfPhases, atCommas } from '../../pkg/cluster-model/settings/setting-types.ts';
 import type { CommandLine, FlagRow } from './command-line.ts';
 
 /** The flags that `coxswain cluster` has in addition to those of `coxswain create`. */

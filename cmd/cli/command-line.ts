@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.ts';
-import type { FlagSyntax } from '../../pkg/cluster/settings/setting.ts';
+import type { FlagSyntax } from '../../pkg/cluster-model/settings/setting.ts';
 import { otherToolsHint } from './other-tools.ts';
 
 /** The shell completions of a value: a fixed list, or a kind of name. */

@@ -7,8 +7,8 @@ import {
   type TranscriptCommands,
 } from '../../pkg/base/testing/simulated-host/transcripts.ts';
 import type { BackendContext } from '../../pkg/cluster/backends/backend.ts';
-import type { ForwardedPort } from '../../pkg/cluster/contracts/node.ts';
-import type { ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
+import type { ForwardedPort } from '../../pkg/cluster-model/contracts/node.ts';
+import type { ImageBuild } from '../../pkg/rootfs/build-images.ts';
 import type { CommandRow } from './command-line.ts';
 import { installationMasks, installCoxswain } from './testing/installed-command.ts';
 import type { RecordingBackends } from './testing/recording-backend.ts';
@@ -25,13 +25,13 @@ const describeBuild = ({ stateDirectory, deployDirectory, bundle, caFiles, keeps
   JSON.stringify({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages });
 
 replaceExports('cluster/backends/drivers', { openBackend: async (context: BackendContext) => backends.open(context) });
-replaceExports('cluster/host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
+replaceExports('host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
 replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOfDriver('docker') });
 replaceExports('cluster/drivers/vagrant/host-checks', { vagrantChecks: checksOfDriver('vagrant') });
-replaceExports('cluster/snapshot/open-cluster', {
+replaceExports('cluster/saved/open-cluster', {
   readManifest: async (file: string) => JSON.parse(host.files.read(file)) as unknown,
 });
-replaceExports('cluster/rootfs/build-images', {
+replaceExports('rootfs/build-images', {
   async buildImages(build: ImageBuild) {
     host.record(`buildImages ${describeBuild(build)}`);
     return 'built-layout';

@@ -1,4 +1,4 @@
-import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
+import { driverNames } from '../../pkg/cluster-model/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
 import { name, output, selection } from './shared-flags.ts';

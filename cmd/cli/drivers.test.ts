@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { replaceExports, simulatedHome, SimulatedHost } from '../../pkg/base/testing/simulated-host/simulated-host.ts';
 import { testTranscripts, type TranscriptCommands } from '../../pkg/base/testing/simulated-host/transcripts.ts';
-import type { ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
+import type { ImageBuild } from '../../pkg/rootfs/build-images.ts';
 import { installationMasks, installCoxswain } from './testing/installed-command.ts';
 import type { SimulatedEngine } from './testing/simulated-engine.ts';
 import type { SimulatedPrograms } from './testing/simulated-programs.ts';
@@ -54,7 +54,7 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
   connectClient: () => ({ raw: respondAsApiServer, patch: async () => ({}), watch: () => [], close: () => undefined }),
 }));
 replaceExports('client/check-downgrade', { checkDowngrade: async () => record('[api] check the stored objects') });
-replaceExports('cluster/host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });
+replaceExports('host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });
 // These look at the nodes at intervals, so their calls depend on the speed of the host.
 replaceExports('cluster/bootstrap/component-failures', { canInspect: () => false });
 // So does the number of keys that are ready in time.
@@ -66,7 +66,7 @@ replaceExports('cluster/drivers/docker/image-names', {
   nodeImageName: (inputs: string) => `localhost/coxswain:1-${inputs}`,
 });
 // The engine's service is another process, which test/e2e/builds runs.
-replaceExports('cluster/builder/engine-client', {
+replaceExports('builder/engine-client', {
   startEngineService: recorded('start the service of the build engine', undefined),
   stopIdleEngine: recorded('stop the build engine', true),
   withEngine: (_: unknown, bytesMax: number, work: (lease: object) => Promise<unknown>) =>
@@ -74,10 +74,10 @@ replaceExports('cluster/builder/engine-client', {
       record(`[images] trim the build cache to ${bytesMax} bytes`),
     ),
 });
-replaceExports('cluster/builder/registry-logins', {
+replaceExports('builder/registry-logins', {
   withLoginServer: (_directory: string, _sources: unknown, work: () => Promise<unknown>) => work(),
 });
-replaceExports('cluster/builder/engine/engine-blobs', {
+replaceExports('builder/engine/engine-blobs', {
   createEngineLayout: async () => undefined,
   engineBlobs: () => ({ image: () => ({ config: { digest: 'sha256:built' } }) }),
   loadEngineImages: (
@@ -87,7 +87,7 @@ replaceExports('cluster/builder/engine/engine-blobs', {
     load: (layout: string) => Promise<unknown>,
   ) => load(images.map(({ name }) => name).join()),
 });
-replaceExports('cluster/rootfs/build-images', {
+replaceExports('rootfs/build-images', {
   async buildImages({ stateDirectory }: ImageBuild) {
     const cache = `${stateDirectory}/cache`;
     record(`[images] build ${cache}`);
@@ -98,19 +98,19 @@ replaceExports('cluster/rootfs/build-images', {
     return `${cache}/layout`;
   },
 });
-replaceExports('cluster/rootfs/build-rootfs', {
+replaceExports('rootfs/build-rootfs', {
   fetchGroup: recorded('download', undefined),
   async addPackages(group: string, target: string) {
-    const { extraCniPlugins } = await import('../../pkg/cluster/rootfs/unpack-packages.ts');
+    const { extraCniPlugins } = await import('../../pkg/rootfs/unpack-packages.ts');
     record(`[images] unpack ${group} into ${target}`);
     for (const name of extraCniPlugins) files.write(`${target}/usr/lib/cni/${name}`);
   },
 });
-replaceExports('cluster/images/node-images/temporary-daemon', {
+replaceExports('images/node-images/temporary-daemon', {
   withTemporaryDaemon: ({ command }: { readonly command: readonly string[] }, use: (run: unknown) => Promise<void>) =>
     recorded('start', '')(command).then(() => use(recorded('run', ''))),
 });
-jest.doMock('../../pkg/cluster/images/image-manager.ts', () => ({
+jest.doMock('../../pkg/images/image-manager.ts', () => ({
   ImageManager: function ({
     nodes,
     hasStoppedNodes,

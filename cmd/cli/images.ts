@@ -2,12 +2,12 @@
 import { writeFile } from 'node:fs/promises';
 import { replaceFile } from '../../pkg/base/files/replace-file.ts';
 import { buildNodeImage } from '../../pkg/cluster/drivers/docker/image-recipe.ts';
-import { buildImages, unpackImages, type ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
+import { buildImages, unpackImages, type ImageBuild } from '../../pkg/rootfs/build-images.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
-import { cacheFiles, cacheOf } from '../../pkg/cluster/state/layout.ts';
-import { withoutGoneCas } from '../../pkg/cluster/host/host-paths.ts';
+import { cacheFiles, cacheOf } from '../../pkg/cluster-model/state/layout.ts';
+import { withoutGoneCas } from '../../pkg/host/host-paths.ts';
 
 /** Runs a build in the cluster's cache, while no other command writes to it. */
 function withImageBuild(

@@ -1,19 +1,19 @@
 /** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
-import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
-import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/store-pool.ts';
+import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
+import { StorePool, userStoresDirectory } from '../../pkg/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { pruneCache } from '../../pkg/cluster/host/removal.ts';
-import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
-import { type HostCheck } from '../../pkg/cluster/host/host-check.ts';
-import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
+import { pruneCache } from '../../pkg/host/removal.ts';
+import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { type HostCheck } from '../../pkg/host/host-check.ts';
+import { cacheDirectory } from '../../pkg/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
-import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
+import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
 import { automaticDrivers, bestDriver, checkDriverAndLimits } from '../../pkg/cluster/backends/drivers.ts';
 
 export function version(line: CommandLine, session: Session): void {

@@ -5,10 +5,10 @@ import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
-import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
-import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
-import { freePort } from '../../pkg/cluster/host/free-port.ts';
-import { keepingOutOfGit } from '../../pkg/cluster/host/git-ignore.ts';
+import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
+import { findExecutable } from '../../pkg/host/find-executable.ts';
+import { freePort } from '../../pkg/host/free-port.ts';
+import { keepingOutOfGit } from '../../pkg/host/git-ignore.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
@@ -19,11 +19,11 @@ import {
   type ClusterConfig,
   type ClusterSpec,
   ignoredSettings,
-} from '../../pkg/cluster/settings/cluster-spec.ts';
-import { readConfigFile } from '../../pkg/cluster/settings/config-file.ts';
-import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
-import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
-import { tunnelWarning, updateTunnel } from '../../pkg/cluster/tunnel/tunnel.ts';
+} from '../../pkg/cluster-model/settings/cluster-spec.ts';
+import { readConfigFile } from '../../pkg/cluster-model/settings/config-file.ts';
+import { hostPathOf } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { readManifest } from '../../pkg/cluster/saved/open-cluster.ts';
+import { tunnelWarning, updateTunnel } from '../../pkg/host-network/tunnel/tunnel.ts';
 import type { CommandLine } from './command-line.ts';
 import { onInterruption } from './interruption.ts';
 import { giveKubeconfigToUser, giveToUser, reportDriver, reportPrivilegedPorts } from './reports.ts';
@@ -32,9 +32,9 @@ import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
 import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
 import { discardSave } from '../../pkg/cluster/backends/snapshots.ts';
-import { withMountedDirectories } from '../../pkg/cluster/host/host-paths.ts';
-import { sandboxOf } from '../../pkg/cluster/state/layout.ts';
-import { profiles, type Profile } from '../../pkg/cluster/settings/profiles.ts';
+import { withMountedDirectories } from '../../pkg/host/host-paths.ts';
+import { sandboxOf } from '../../pkg/cluster-model/state/layout.ts';
+import { profiles, type Profile } from '../../pkg/cluster-model/settings/profiles.ts';
 
 const pathFlag = (line: CommandLine, flag: string): string | undefined => {
   const text = line.text(flag);

@@ -1,18 +1,18 @@
 import { chownSync } from 'node:fs';
-import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster/settings/cluster-spec.ts';
+import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster-model/settings/cluster-spec.ts';
 import { privilegedPortsFix } from '../../pkg/cluster/lifecycle/host-ports.ts';
 import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
-import { protectStateDirectory } from '../../pkg/cluster/host/private-state.ts';
+import { invokingUser } from '../../pkg/host/host-user.ts';
+import { protectStateDirectory } from '../../pkg/host/private-state.ts';
 import { mountOwnersNotice } from '../../pkg/cluster/operations/mount-owners.ts';
 import { notices } from '../../pkg/cluster/operations/print-status.ts';
 import type { Reports, Session } from './session.ts';
-import { driverTraits } from '../../pkg/cluster/contracts/driver-features.ts';
-import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
-import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
+import { driverTraits } from '../../pkg/cluster-model/contracts/driver-features.ts';
+import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
+import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { hostWarnings, type DriverChoice } from '../../pkg/cluster/backends/drivers.ts';
-import { kubeconfigOf } from '../../pkg/cluster/state/layout.ts';
+import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {
   const { nodeKind, isSelfContained } = driverTraits[driver];

@@ -4,10 +4,10 @@ import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.
 import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
+import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
-import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
+import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
 import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
 
 export interface Selected {

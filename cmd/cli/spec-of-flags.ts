@@ -1,5 +1,10 @@
-import { settingRows, specOf, type ClusterSpec, type SettingRow } from '../../pkg/cluster/settings/cluster-spec.ts';
-import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
+import {
+  settingRows,
+  specOf,
+  type ClusterSpec,
+  type SettingRow,
+} from '../../pkg/cluster-model/settings/cluster-spec.ts';
+import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { CommandLine, FlagRow } from './command-line.ts';
 
 function defaultSentence({ default: value }: SettingRow): string {

@@ -2,9 +2,9 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { openBackend } from '../../pkg/cluster/backends/drivers.ts';
 import { clusterPruneAdvice } from '../../pkg/cluster/backends/prune-images.ts';
-import { runEngineService } from '../../pkg/cluster/builder/engine/engine-service.ts';
-import { Progress } from '../../pkg/cluster/contracts/progress.ts';
-import { ownInstallation } from '../../pkg/cluster/host/package-directory.ts';
+import { runEngineService } from '../../pkg/builder/engine/engine-service.ts';
+import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
+import { ownInstallation } from '../../pkg/host/package-directory.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { TiltCluster } from '../../pkg/cluster/named/tilt-cluster.ts';
 

@@ -4,21 +4,21 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { BuildCache } from '../../pkg/cluster/builder/build-cache.ts';
-import { connectToService } from '../../pkg/cluster/builder/engine-client.ts';
+import { BuildCache } from '../../pkg/builder/build-cache.ts';
+import { connectToService } from '../../pkg/builder/engine-client.ts';
 import { forwardBuildEngine, serveBuildRelay } from '../../pkg/cluster/drivers/docker/build-relay.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { openCommand } from '../../pkg/cluster/drivers/docker/container-exec.ts';
 import { listenForHost, serveLoopback } from '../../pkg/cluster/drivers/docker/loopback-relay.ts';
 import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
 import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engine-objects.ts';
-import { isControlPlane } from '../../pkg/cluster/contracts/topology.ts';
+import { isControlPlane } from '../../pkg/cluster-model/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
-import { logRotation } from '../../pkg/cluster/host/own-log.ts';
+import { logRotation } from '../../pkg/host/own-log.ts';
 import { TiltCluster } from '../../pkg/cluster/named/tilt-cluster.ts';
-import { forwarderFiles } from '../../pkg/cluster/state/layout.ts';
-import { isInContainer } from '../../pkg/cluster/host/user-namespace.ts';
+import { forwarderFiles } from '../../pkg/cluster-model/state/layout.ts';
+import { isInContainer } from '../../pkg/host/user-namespace.ts';
 
 /**
  * Runs in a cluster's container, started by `forward`. Without `ports`, it connects the host to the nodes. With them,

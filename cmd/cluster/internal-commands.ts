@@ -1,6 +1,6 @@
 import type { Options } from '../../pkg/base/options.ts';
-import { handOverPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
-import type { TunnelPlan } from '../../pkg/cluster/tunnel/tunnel-plan.ts';
+import { handOverPorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
+import type { TunnelPlan } from '../../pkg/host-network/tunnel/tunnel-plan.ts';
 
 const serve = async (options: Options): Promise<void> => (await import('./services.ts')).serve(options);
 
@@ -12,16 +12,13 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   forward: serve,
   page: serve,
   'export-images': async (options) =>
-    (await import('../../pkg/cluster/images/store/export-images.ts')).exportImages(
-      options.args.slice(1),
-      process.stdout,
-    ),
+    (await import('../../pkg/images/store/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
   listen: (options) => handOverPorts(options.args.slice(1)),
   'stop-pods': async (options) =>
     (await import('../../pkg/cluster/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
   uplink: serve,
   'keep-tunnel': async ({ args: [, plan = ''] }) =>
-    (await import('../../pkg/cluster/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
+    (await import('../../pkg/host-network/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
   reap: async ({ args: [, stateDirectory = '', owner = ''] }) =>
     (await import('../../pkg/cluster/named/reaper.ts')).runReaper(stateDirectory, owner),
   agent: async () => (await import('../../pkg/cluster/lifecycle/container-agent.ts')).runAgent(),

@@ -13,24 +13,24 @@ replaceParts({
   'base/main': { runMain: (_: unknown, main: () => Promise<void>) => main() },
   'base/create-logger': { createLogger: () => silentLogger },
   'cluster/drivers/docker/container-address': { containerUrl: {} },
-  'cluster/drivers/namespaces/forward-uplink': { uplinkForwarder: {} },
+  'host-network/uplink/forward-uplink': { uplinkForwarder: {} },
   'cluster/drivers/namespaces/host-access': { hostAccess: {} },
-  'cluster/drivers/namespaces/image-host': { sandboxBuildCollector: {}, sandboxLayerCollector: {} },
-  'cluster/drivers/namespaces/uplink': { Uplink: {} },
-  'cluster/forwarding/api-socket': { apiSocketServer: {} },
-  'cluster/forwarding/forward': { socketForwarder: {} },
-  'cluster/forwarding/forward-services': { ServiceForwarder: {} },
-  'cluster/host/own-log': { logRotation: {} },
-  'cluster/images/registry/layout-registry': { layoutRegistry: {} },
-  'cluster/images/registry/local-registry': { LocalRegistry: {} },
+  'host-network/uplink/image-host': { sandboxBuildCollector: {}, sandboxLayerCollector: {} },
+  'host-network/uplink/uplink': { Uplink: {} },
+  'host-network/forwarding/api-socket': { apiSocketServer: {} },
+  'host-network/forwarding/forward': { socketForwarder: {} },
+  'host-network/forwarding/forward-services': { ServiceForwarder: {} },
+  'host/own-log': { logRotation: {} },
+  'images/registry/layout-registry': { layoutRegistry: {} },
+  'images/registry/local-registry': { LocalRegistry: {} },
   'cluster/shutdown/node/run-stop-pods': { runStopPods: {} },
-  'cluster/tunnel/tunnel-process': { runTunnel: {} },
+  'host-network/tunnel/tunnel-process': { runTunnel: {} },
   'dashboard/server/dashboard-server': { DashboardServer: {} },
   'dashboard/server/kubeconfig-backend': { KubeconfigBackend: {} },
   'dashboard/server/static-files': { StaticFiles: {}, findDashboardBundle: () => '/bundle' },
 });
 replaceExports('base/lifecycle', { runServices: recordingPart('runServices') });
-replaceExports('cluster/drivers/namespaces/registry-config', {
+replaceExports('host-network/uplink/registry-config', {
   readRegistryConfig: () => ({ network, runtime: 'containerd', key: 'key', layout: '/layout', gateway: '192.0.2.1' }),
 });
 

@@ -10,27 +10,27 @@ import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
-import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/cluster/drivers/namespaces/image-host.ts';
-import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
-import { apiSocketServer } from '../../pkg/cluster/forwarding/api-socket.ts';
-import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
-import { logRotation } from '../../pkg/cluster/host/own-log.ts';
-import { layoutRegistry } from '../../pkg/cluster/images/registry/layout-registry.ts';
-import { LocalRegistry } from '../../pkg/cluster/images/registry/local-registry.ts';
-import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
-import { ServiceForwarder } from '../../pkg/cluster/forwarding/forward-services.ts';
-import { uplinkForwarder } from '../../pkg/cluster/drivers/namespaces/forward-uplink.ts';
+import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/host-network/uplink/image-host.ts';
+import { Uplink } from '../../pkg/host-network/uplink/uplink.ts';
+import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
+import { socketForwarder } from '../../pkg/host-network/forwarding/forward.ts';
+import { logRotation } from '../../pkg/host/own-log.ts';
+import { layoutRegistry } from '../../pkg/images/registry/layout-registry.ts';
+import { LocalRegistry } from '../../pkg/images/registry/local-registry.ts';
+import { hostNetworkFd, openHostPorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
+import { ServiceForwarder } from '../../pkg/host-network/forwarding/forward-services.ts';
+import { uplinkForwarder } from '../../pkg/host-network/uplink/forward-uplink.ts';
 import {
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
   gatewayRegistryPort,
-} from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
+} from '../../pkg/host-network/uplink/registry-config.ts';
 import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
-import type { DashboardState } from '../../pkg/cluster/state/formats.ts';
-import { sandboxFiles, sandboxLog, sandboxLogs, stateFiles } from '../../pkg/cluster/state/layout.ts';
+import type { DashboardState } from '../../pkg/cluster-model/state/formats.ts';
+import { sandboxFiles, sandboxLog, sandboxLogs, stateFiles } from '../../pkg/cluster-model/state/layout.ts';
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {

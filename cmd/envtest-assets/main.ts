@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
+import { cacheDirectory } from '../../pkg/host/host-user.ts';
 import path from 'node:path';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';

@@ -30,7 +30,7 @@ import type { KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 import { Iptables } from '../../pkg/iptables/iptables.ts';
 import { CredentialProviders } from '../../pkg/kubelet/images/credential-providers.ts';
 import { keyringEntries } from '../../pkg/kubelet/images/docker-config.ts';
-import { hostCredentials } from '../../pkg/cluster/images/outbound/host-credentials.ts';
+import { hostCredentials } from '../../pkg/images/outbound/host-credentials.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { nodeCredentials } from '../../pkg/kubelet/images/node-credentials.ts';
 import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts';

@@ -5,7 +5,7 @@ import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { FirstNodeOptions } from '../../pkg/cluster/quick/node/run-node.ts';
-import type { ComponentArg, ComponentName } from '../../pkg/cluster/config/component-settings.ts';
+import type { ComponentArg, ComponentName } from '../../pkg/cluster-model/config/component-settings.ts';
 import { impliedApiserverArgs, optionsOfArgs } from '../cli/component-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';

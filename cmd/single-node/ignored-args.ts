@@ -3,7 +3,11 @@ import { requireSupportedGateFlags } from '../../pkg/api/features/supported-gate
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
-import { componentNames, type ComponentArg, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
+import {
+  componentNames,
+  type ComponentArg,
+  type ComponentName,
+} from '../../pkg/cluster-model/config/component-settings.ts';
 import { optionsOfArgs } from '../cli/component-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';

@@ -6,9 +6,9 @@ import {
   parseRangeList,
   rangesOf,
   type ClusterRanges,
-} from '../../pkg/cluster/config/address-ranges.ts';
-import { type ComponentArg, fastTimersArgs } from '../../pkg/cluster/config/component-settings.ts';
-import { defaultNodeName } from '../../pkg/cluster/config/quick-node.ts';
+} from '../../pkg/cluster-model/config/address-ranges.ts';
+import { type ComponentArg, fastTimersArgs } from '../../pkg/cluster-model/config/component-settings.ts';
+import { defaultNodeName } from '../../pkg/cluster-model/config/quick-node.ts';
 
 export const apiPort = 6443;
 

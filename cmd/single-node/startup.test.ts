@@ -61,7 +61,7 @@ replaceParts({
     tokenKeyOf: () => ({ privateKey: 'new token key' }),
     createIdentity: { ca: { certPem: 'CA' }, issue: recordingPart('issue', { certPem: 'certificate', keyPem: 'key' }) },
   },
-  'cluster/images/registry/layout-registry': { layoutRegistry: {} },
+  'images/registry/layout-registry': { layoutRegistry: {} },
   'cluster/quick/node/local-images': {
     LocalImages: {
       places: { layout: 'layout' },
@@ -75,7 +75,7 @@ replaceParts({
     ingressInstaller: { name: 'ingress installer' },
   },
   'cluster/quick/container/prepare-container': { prepareContainer: {} },
-  'cluster/forwarding/forward-services': { ServiceForwarder: {} },
+  'host-network/forwarding/forward-services': { ServiceForwarder: {} },
   'cluster/quick/node/snapshot-store': {
     SnapshotStore: { agent: { name: 'checkpoint agent' }, takeInitial: asyncPart('take the initial snapshot') },
   },
@@ -95,7 +95,7 @@ replaceParts({
   'snapshot/node/relocate-objects': { requireServiceRanges: {} },
   'snapshot/node/save-node': { saveNode: {} },
 });
-replaceExports('cluster/images/outbound/reachability', {
+replaceExports('images/outbound/reachability', {
   Reachability: recordingPart('Reachability', { check: () => false }),
 });
 replaceExports('base/lifecycle', {

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { runCommand } from '../../pkg/host/run-command.ts';
 import { packFiles } from '../package/npm-archive.ts';
 
 const releasePath = '/example/coxswain/releases/download/v3.0.0/';

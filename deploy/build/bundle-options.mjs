@@ -26,7 +26,7 @@ export const nodeBundle = {
   define: {
     // The source of the worker thread in pkg/etcd/token/bcrypt-worker.ts.
     bcryptSource: JSON.stringify(readFileSync(createRequire(import.meta.url).resolve('bcryptjs'), 'utf8')),
-    // For pkg/cluster/host/shell-script.ts. It is a string, so only the bundles with that module contain it.
+    // For pkg/host/shell-script.ts. It is a string, so only the bundles with that module contain it.
     bundledShellScripts: JSON.stringify(JSON.stringify(readShellScripts())),
   },
 };

@@ -82,7 +82,7 @@ case ${NODE_OPTIONS:-} in *--max[-_]old[-_]space[-_]size* | *--max[-_]heap[-_]si
 case ${NODE_OPTIONS:-} in *--max[-_]semi[-_]space[-_]size*) semi='' ;; esac
 
 bundle=/usr/local/lib/coxswain/coxswain.cjs
-# pkg/cluster/rootfs/nodejs.ts writes the startup snapshots. The larger one also speeds up the start of worker threads.
+# pkg/rootfs/nodejs.ts writes the startup snapshots. The larger one also speeds up the start of worker threads.
 snapshot=/usr/lib/coxswain/js/main.blob
 [ "$1" != etcd ] || snapshot=${snapshot%/*}/threads.blob
 [ -e $snapshot ] || snapshot=''

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.t
 import { startScript } from '../../pkg/cluster/drivers/namespaces/start-script.ts';
 import { rootNamespaces, testWith } from '../../pkg/base/testing/host-features.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
-import { serviceUnitText } from '../../pkg/cluster/config/service-unit.ts';
+import { serviceUnitText } from '../../pkg/cluster-model/config/service-unit.ts';
 import { blockOf } from '../../test/repository/docs/code-blocks.ts';
 
 const bin = temporaryDirectory('node-bin-');

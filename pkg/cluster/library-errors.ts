@@ -1,7 +1,7 @@
 import { OptionError } from '../base/option-error.ts';
-import { ClusterError } from './contracts/cluster-error.ts';
+import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { withClusterSelector } from './named/fix-commands.ts';
-import { settingRows } from './settings/cluster-spec.ts';
+import { settingRows } from '../cluster-model/settings/cluster-spec.ts';
 
 const optionsByFlag = new Map<unknown, string | false>([
   ...settingRows.map(({ flag, field }) => [flag, field] as const),

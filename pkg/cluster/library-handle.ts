@@ -5,23 +5,23 @@ import { errorMessage } from '../base/errors.ts';
 import { recordCluster } from '../recording/record-on-failure.ts';
 import { noteCluster } from '../recording/running-tests.ts';
 import type { ClusterHost } from './backends/backend.ts';
-import { readLibraryBuild } from './builder/library-options.ts';
-import { ClusterError } from './contracts/cluster-error.ts';
-import type { Cluster, StopOptions } from './contracts/node.ts';
-import { Progress } from './contracts/progress.ts';
+import { readLibraryBuild } from '../builder/library-options.ts';
+import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
+import type { Cluster, StopOptions } from '../cluster-model/contracts/node.ts';
+import { Progress } from '../cluster-model/contracts/progress.ts';
 import {
   type BuildImageOptions,
   type ClusterState,
   requireSnapshotOptions,
   type SnapshotOptions,
-} from './contracts/workload-cluster.ts';
-import { builtInKubectl } from './host/built-in-kubectl.ts';
-import { readConnection } from './host/connection.ts';
+} from '../cluster-model/contracts/workload-cluster.ts';
+import { builtInKubectl } from '../host/built-in-kubectl.ts';
+import { readConnection } from '../host/connection.ts';
 import { rewordForLibrary } from './library-errors.ts';
 import { LocalCluster } from './lifecycle/local-cluster.ts';
 import type { RemovableCluster } from './named/temporary-cluster.ts';
 import { exportLogs } from './operations/export-logs.ts';
-import { kubeconfigOf } from './state/layout.ts';
+import { kubeconfigOf } from '../cluster-model/state/layout.ts';
 
 const buildOutputCharactersMax = 8_000;
 

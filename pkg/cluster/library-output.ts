@@ -1,6 +1,6 @@
 /** What `startCluster()` and its result print. */
 import type { ClusterHost } from './backends/backend.ts';
-import { Progress } from './contracts/progress.ts';
+import { Progress } from '../cluster-model/contracts/progress.ts';
 import { rewordText } from './library-errors.ts';
 
 /** Passes all output to `onProgress`. Each line that starts with "Warning: " is also a warning of the process. */

@@ -8,13 +8,13 @@ export type {
   ClusterState,
   SnapshotOptions,
   WorkloadCluster,
-} from './contracts/workload-cluster.ts';
+} from '../cluster-model/contracts/workload-cluster.ts';
 export {
   ClusterError,
   type ClusterErrorCode,
   /** @deprecated Use `ClusterError`. */
   ClusterError as MachineError,
-} from './contracts/cluster-error.ts';
+} from '../cluster-model/contracts/cluster-error.ts';
 export type {
   Cluster,
   ClusterNode,
@@ -23,5 +23,5 @@ export type {
   StopOptions,
   /** @deprecated Use `ClusterNode`. */
   ClusterNode as Machine,
-} from './contracts/node.ts';
+} from '../cluster-model/contracts/node.ts';
 export { startCluster, type ClusterOptions } from './start-cluster.ts';

@@ -1,22 +1,27 @@
 import path from 'node:path';
 import type { JsonObject } from '../base/json.ts';
 import { OptionError } from '../base/option-error.ts';
-import { builtInCommand } from './host/built-in-kubectl.ts';
-import { mustRun } from './host/run-command.ts';
-import { ignoredSettings, type ClusterConfig, type ClusterSpec, type SettingFields } from './settings/cluster-spec.ts';
-import { Fields } from './settings/config-fields.ts';
-import { specFields, specOfFields } from './settings/config-file.ts';
+import { builtInCommand } from '../host/built-in-kubectl.ts';
+import { mustRun } from '../host/run-command.ts';
+import {
+  ignoredSettings,
+  type ClusterConfig,
+  type ClusterSpec,
+  type SettingFields,
+} from '../cluster-model/settings/cluster-spec.ts';
+import { Fields } from '../cluster-model/settings/config-fields.ts';
+import { specFields, specOfFields } from '../cluster-model/settings/config-file.ts';
 import { privilegedPortsFix } from './lifecycle/host-ports.ts';
 import { LocalCluster, type RunningCluster, type StartOptions } from './lifecycle/local-cluster.ts';
-import type { Cluster, StopOptions } from './contracts/node.ts';
-import type { DriverName } from './contracts/driver-features.ts';
-import { ownInstallation } from './host/package-directory.ts';
-import { defaultStateDirectory } from './state/layout.ts';
-import { hasCluster } from './state/cluster-record.ts';
+import type { Cluster, StopOptions } from '../cluster-model/contracts/node.ts';
+import type { DriverName } from '../cluster-model/contracts/driver-features.ts';
+import { ownInstallation } from '../host/package-directory.ts';
+import { defaultStateDirectory } from '../cluster-model/state/layout.ts';
+import { hasCluster } from '../cluster-model/state/cluster-record.ts';
 import type { ClusterHost } from './backends/backend.ts';
 import { chooseDriver, hostWarnings, openBackend } from './backends/drivers.ts';
-import { keepingOutOfGit } from './host/git-ignore.ts';
-import { removeKubeconfig } from './host/removal.ts';
+import { keepingOutOfGit } from '../host/git-ignore.ts';
+import { removeKubeconfig } from '../host/removal.ts';
 import { rewordForLibrary } from './library-errors.ts';
 import { createHandle } from './library-handle.ts';
 import { libraryOutput } from './library-output.ts';
@@ -24,7 +29,7 @@ import { clustersDirectory, protectHomeDirectories } from './named/home-director
 import { createTemporaryCluster, temporaryClusterName, type RemovableCluster } from './named/temporary-cluster.ts';
 import { mountOwnersNotice } from './operations/mount-owners.ts';
 import { notices } from './operations/print-status.ts';
-import { profiles } from './settings/profiles.ts';
+import { profiles } from '../cluster-model/settings/profiles.ts';
 
 /**
  * Options for `startCluster()`: the fields of a config file, as described in docs/reference/configuration.md, and those

@@ -1,7 +1,7 @@
 /** `coxswain kind`, which accepts kind's command line. */
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
+import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
 import { withClusterSelector } from '../../../pkg/cluster/named/fix-commands.ts';
 import { parseCommandLine, type CommandRow } from '../command-line.ts';
 import { commandHelp, twoColumns } from '../help.ts';

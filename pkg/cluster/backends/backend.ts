@@ -1,18 +1,18 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
-import type { DockerEndpoint } from '../builder/docker-endpoint.ts';
+import type { BuildRequest, BuiltImage, LoadLayout } from '../../builder/build-request.ts';
+import type { DockerEndpoint } from '../../builder/docker-endpoint.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
-import type { DriverFeature } from '../contracts/driver-features.ts';
-import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
-import type { Progress } from '../contracts/progress.ts';
-import type { Environment } from '../host/host-user.ts';
-import type { RemovedImage } from '../images/image-manager.ts';
-import type { ListedImage } from '../images/list-images.ts';
-import type { LoadedImage } from '../images/load-images.ts';
-import type { PrunedImages } from '../images/retention/unused-images.ts';
-import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
+import type { DriverFeature } from '../../cluster-model/contracts/driver-features.ts';
+import type { ClusterNode, DownOptions, ForwardedPort } from '../../cluster-model/contracts/node.ts';
+import type { Progress } from '../../cluster-model/contracts/progress.ts';
+import type { Environment } from '../../host/host-user.ts';
+import type { RemovedImage } from '../../images/image-manager.ts';
+import type { ListedImage } from '../../images/list-images.ts';
+import type { LoadedImage } from '../../images/load-images.ts';
+import type { PrunedImages } from '../../images/retention/unused-images.ts';
+import type { ClusterSpec, CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import type { ShutdownHost, ShutdownResult } from '../shutdown/shut-down.ts';
-import type { Installation } from '../host/package-directory.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
 /** The environment that all clusters of one process share. */
 export interface ClusterHost extends Installation, ShutdownHost {

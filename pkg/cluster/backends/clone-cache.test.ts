@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { removeClusterFiles } from '../host/removal.ts';
+import { removeClusterFiles } from '../../host/removal.ts';
 import { discardLinkedEngine, markLinkedEngine } from '../migration/linked-build-engine.ts';
 import { cloneCache } from './clone-cache.ts';
 

@@ -1,9 +1,9 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { removePath } from '../host/removal.ts';
-import { buildEntries } from '../host/rootfs.ts';
-import { toolboxFor } from '../host/toolbox.ts';
-import { cacheOf } from '../state/layout.ts';
+import { removePath } from '../../host/removal.ts';
+import { buildEntries } from '../../host/rootfs.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
+import { cacheOf } from '../../cluster-model/state/layout.ts';
 
 /**
  * Copies a cluster's cache to `target`, which is missing or a symbolic link. It uses hard links unless the target is on

@@ -1,5 +1,5 @@
 import type { BootstrapFactory, BringUpOptions } from '../bootstrap/bring-up.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { ShutdownMode } from '../shutdown/shut-down.ts';
 import type { VersionMode } from '../upgrade/change-version.ts';

@@ -8,12 +8,12 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { onAbort } from '../../base/signals.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
-import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
-import type { DockerEndpoint } from '../builder/docker-endpoint.ts';
-import { withUploadedContexts } from '../builder/upload-contexts.ts';
-import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
-import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
-import type { Progress } from '../contracts/progress.ts';
+import type { BuildRequest, BuiltImage } from '../../builder/build-request.ts';
+import type { DockerEndpoint } from '../../builder/docker-endpoint.ts';
+import { withUploadedContexts } from '../drivers/docker/upload-contexts.ts';
+import { ClusterError, notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ForwardedPort, DownOptions } from '../../cluster-model/contracts/node.ts';
+import type { Progress } from '../../cluster-model/contracts/progress.ts';
 import { isOlderAgent, type AgentCaller, type NodeState } from '../drivers/docker/agent-protocol.ts';
 import { requireBuildSocket } from '../drivers/docker/build-relay.ts';
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
@@ -23,19 +23,19 @@ import { ContainerImages } from '../drivers/docker/container-images.ts';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { isUserService } from '../drivers/docker/host-checks.ts';
-import { outliveLogout } from '../host/lingering.ts';
-import { withServer } from '../host/admin-kubeconfig.ts';
-import { saveConnection } from '../host/connection.ts';
-import { holdsVolumes } from '../snapshot/mounted-volumes.ts';
+import { outliveLogout } from '../../host/lingering.ts';
+import { withServer } from '../../host/admin-kubeconfig.ts';
+import { saveConnection } from '../../host/connection.ts';
+import { holdsVolumes } from '../saved/mounted-volumes.ts';
 import {
   settingsWith,
   type ClusterSpec,
   type CompleteSpec,
   clusterSettingsOf,
   specOfNodes,
-} from '../settings/cluster-spec.ts';
+} from '../../cluster-model/settings/cluster-spec.ts';
 import { throwIfInterrupted, type ShutdownResult } from '../shutdown/shut-down.ts';
-import { reportFullDisk } from '../state/disk-full.ts';
+import { reportFullDisk } from '../../cluster-model/state/disk-full.ts';
 import type {
   BackendContext,
   ClusterBackend,
@@ -46,12 +46,12 @@ import type {
   Versions,
 } from './backend.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
-import { type DriverFeature, requireFeatures } from '../contracts/driver-features.ts';
-import type { RemovedImage } from '../images/image-manager.ts';
-import type { ListedImage } from '../images/list-images.ts';
-import type { LoadedImage } from '../images/load-images.ts';
-import type { PrunedImages } from '../images/retention/unused-images.ts';
-import { requireMountSources, withoutGoneCas } from '../host/host-paths.ts';
+import { type DriverFeature, requireFeatures } from '../../cluster-model/contracts/driver-features.ts';
+import type { RemovedImage } from '../../images/image-manager.ts';
+import type { ListedImage } from '../../images/list-images.ts';
+import type { LoadedImage } from '../../images/load-images.ts';
+import type { PrunedImages } from '../../images/retention/unused-images.ts';
+import { requireMountSources, withoutGoneCas } from '../../host/host-paths.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
-import { completeSpec } from '../settings/resolve.ts';
+import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
 import { quietHost } from '../testing/fake-backend.ts';
 import { openBackend } from './drivers.ts';
 

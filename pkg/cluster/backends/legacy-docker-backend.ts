@@ -1,9 +1,9 @@
 import { isAtLeast } from '../../base/kubernetes-version.ts';
-import { legacyClusterError } from '../contracts/driver-features.ts';
+import { legacyClusterError } from '../../cluster-model/contracts/driver-features.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
 import { LegacyDriver } from '../drivers/legacy-docker/legacy-driver.ts';
-import { withoutGoneCas } from '../host/host-paths.ts';
-import { specOfNodes } from '../settings/cluster-spec.ts';
+import { withoutGoneCas } from '../../host/host-paths.ts';
+import { specOfNodes } from '../../cluster-model/settings/cluster-spec.ts';
 import type { BackendContext, ClusterBackend } from './backend.ts';
 import { checkContainerSettings } from './docker-backend.ts';
 import { kubeadmMode } from './kubeadm-mode.ts';

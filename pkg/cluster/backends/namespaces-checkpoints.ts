@@ -6,15 +6,15 @@ import { agentSocket } from '../checkpoint/agent/protocol.ts';
 import type { CheckpointAction, ClusterAgents, NodeCalls } from '../checkpoint/contracts.ts';
 import { rollBack } from '../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../checkpoint/take-checkpoint.ts';
-import { controlSocket } from '../config/quick-node.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { Progress } from '../contracts/progress.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
+import { controlSocket } from '../../cluster-model/config/quick-node.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { Progress } from '../../cluster-model/contracts/progress.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
-import { finishAll } from '../host/in-parallel.ts';
-import { poll } from '../host/poll.ts';
-import { scriptCommand } from '../host/shell-script.ts';
-import { pathExists } from '../state/stored-file.ts';
+import { finishAll } from '../../host/in-parallel.ts';
+import { poll } from '../../host/poll.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
+import { pathExists } from '../../cluster-model/state/stored-file.ts';
 
 const agentLog = '/var/log/checkpoint-agent.log';
 /** The agent's shell creates this file when the agent has exited. */

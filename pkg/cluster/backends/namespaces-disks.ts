@@ -1,10 +1,10 @@
 /** Gives the nodes of a cluster in Linux namespaces their disks, before they boot. */
 import { must } from '../../base/assert.ts';
-import { copyFlagFiles } from '../host/host-paths.ts';
-import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { checkConflicts } from '../settings/setting-conflicts.ts';
-import { openedManifest, resetDisks } from '../snapshot/open-cluster.ts';
-import { sandboxOf } from '../state/layout.ts';
+import { copyFlagFiles } from '../../host/host-paths.ts';
+import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { checkConflicts } from '../../cluster-model/settings/setting-conflicts.ts';
+import { openedManifest, resetDisks } from '../saved/open-cluster.ts';
+import { sandboxOf } from '../../cluster-model/state/layout.ts';
 import { writesToHost, type BackendContext, type StartRequest } from './backend.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
 import { repairFiles } from './sandbox-files.ts';

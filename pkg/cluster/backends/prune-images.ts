@@ -1,11 +1,11 @@
 /** Finds out which images a cluster in Linux namespaces still needs. */
 import path from 'node:path';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { listDirectory } from '../host/proc.ts';
-import type { ImageUser } from '../images/retention/image-users.ts';
-import { pruneAdvice } from '../images/retention/unused-images.ts';
-import { imagePlaces } from '../images/store/cluster-images.ts';
-import { checkpointPaths, pathOnDisk } from '../state/node-disk.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { listDirectory } from '../../host/proc.ts';
+import type { ImageUser } from '../../images/retention/image-users.ts';
+import { pruneAdvice } from '../../images/retention/unused-images.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { checkpointPaths, pathOnDisk } from '../../cluster-model/state/node-disk.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
 
 /** Returns the pods and workloads of the cluster, and those of its checkpoints. */

@@ -1,4 +1,4 @@
-import { ClusterError } from '../contracts/cluster-error.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { flushState, hasStateInMemory, QuickBootstrap } from '../quick/quick-cluster.ts';
 import { changeQuickVersion } from '../upgrade/change-version.ts';

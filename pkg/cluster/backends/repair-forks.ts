@@ -1,9 +1,9 @@
 /** Separates a fork of release 2.4.0 or older from its source. Those releases linked every entry of the cache. */
-import type { BuildTarget } from '../builder/build-target.ts';
-import { reopenDockerEndpoint } from '../builder/docker-endpoint.ts';
-import { isSharedLink } from '../host/state-directory.ts';
+import type { BuildTarget } from '../../builder/build-target.ts';
+import { reopenDockerEndpoint } from '../../builder/docker-endpoint.ts';
+import { isSharedLink } from '../../host/state-directory.ts';
 import { discardLinkedEngine } from '../migration/linked-build-engine.ts';
-import { cacheOf, sandboxFiles, sandboxOf } from '../state/layout.ts';
+import { cacheOf, sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
 import { cloneCache } from './clone-cache.ts';
 
 /** Call this for a running cluster, before anything uses the socket of its build engine. */

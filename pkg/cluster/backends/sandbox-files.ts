@@ -1,9 +1,9 @@
 /** Keeps the files of a namespaces cluster intact. */
 import { ensureImages } from '../bootstrap/bring-up.ts';
-import { removeLeftovers } from '../host/removal.ts';
-import { Toolbox } from '../host/toolbox.ts';
-import { finishReset } from '../snapshot/open-cluster.ts';
-import { sandboxOf } from '../state/layout.ts';
+import { removeLeftovers } from '../../host/removal.ts';
+import { Toolbox } from '../../host/toolbox.ts';
+import { finishReset } from '../saved/open-cluster.ts';
+import { sandboxOf } from '../../cluster-model/state/layout.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
 import { separateCache } from './repair-forks.ts';
 

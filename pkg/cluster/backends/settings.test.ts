@@ -1,7 +1,7 @@
 /** Every setting must change the input of each back end, or the user must be told that it does not. */
 import type { BackendContext } from './backend.ts';
 import { initArguments } from '../bootstrap/kubeadm-arguments.ts';
-import { rangesOf } from '../config/address-ranges.ts';
+import { rangesOf } from '../../cluster-model/config/address-ranges.ts';
 import { containerConfig } from '../drivers/docker/container-config.ts';
 import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { sandboxConfigOf } from '../drivers/namespaces/sandbox-config.ts';
@@ -13,8 +13,8 @@ import {
   settingRows,
   type ClusterSpec,
   type SettingName,
-} from '../settings/cluster-spec.ts';
-import { completeSpec } from '../settings/resolve.ts';
+} from '../../cluster-model/settings/cluster-spec.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { specsInContainer } from './docker-backend.ts';
 

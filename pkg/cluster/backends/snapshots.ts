@@ -2,21 +2,21 @@ import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { ensureImages } from '../bootstrap/bring-up.ts';
 import { savedMounts } from '../drivers/namespaces/host-mounts.ts';
-import { findExecutable } from '../host/find-executable.ts';
-import { imagePlaces } from '../images/store/cluster-images.ts';
-import { readReplacedBuilds } from '../images/retention/replaced-builds.ts';
-import { isRoot } from '../host/user-namespace.ts';
-import { currentRootfs } from '../host/rootfs.ts';
-import { settingsWith } from '../settings/cluster-spec.ts';
-import { openCluster, openedManifest } from '../snapshot/open-cluster.ts';
+import { findExecutable } from '../../host/find-executable.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { readReplacedBuilds } from '../../images/retention/replaced-builds.ts';
+import { isRoot } from '../../host/user-namespace.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { settingsWith } from '../../cluster-model/settings/cluster-spec.ts';
+import { openCluster, openedManifest } from '../saved/open-cluster.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
-import { copyCluster, packCopy, type ClusterCopy } from '../snapshot/save-cluster.ts';
-import { sandboxFiles, sandboxOf, cacheOf } from '../state/layout.ts';
+import { copyCluster, packCopy, type ClusterCopy } from '../saved/save-cluster.ts';
+import { sandboxFiles, sandboxOf, cacheOf } from '../../cluster-model/state/layout.ts';
 import { cloneCache } from './clone-cache.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
 import type { SaveResult } from './backend.ts';
-import { removePath, removePathSync } from '../host/removal.ts';
+import { removePath, removePathSync } from '../../host/removal.ts';
 
 /** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
 async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) => Promise<T>): Promise<T> {

@@ -1,9 +1,9 @@
 /** What the back ends share that bootstrap Kubernetes from the host. */
 import { SystemClock } from '../../base/clock.ts';
 import { bringUp } from '../bootstrap/bring-up.ts';
-import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
-import { stepRunner } from '../host/step-runner.ts';
+import type { ClusterNode, NodeDriver } from '../../cluster-model/contracts/node.ts';
+import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
+import { stepRunner } from '../../host/step-runner.ts';
 import { isHalfStopped, shutDown, shutDownFirst } from '../shutdown/shut-down.ts';
 import { changeVersion } from '../upgrade/change-version.ts';
 import type { BackendContext, ClusterBackend, StartedCluster, StartRequest, Versions } from './backend.ts';

@@ -1,4 +1,4 @@
-import { missingFeatureError, type DriverFeature } from '../contracts/driver-features.ts';
+import { missingFeatureError, type DriverFeature } from '../../cluster-model/contracts/driver-features.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import type { BackendContext, ClusterBackend } from './backend.ts';
 import { kubeadmMode } from './kubeadm-mode.ts';

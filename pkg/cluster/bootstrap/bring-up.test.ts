@@ -5,15 +5,15 @@ import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
 import { createCa } from '../../pki/certificates.ts';
-import type { NodeDriver } from '../contracts/node.ts';
-import { Progress } from '../contracts/progress.ts';
+import type { NodeDriver } from '../../cluster-model/contracts/node.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { createApiPoller } from './admin-client.ts';
 import { bringUp, type Bootstrap, type BringUpOptions } from './bring-up.ts';
 import { KubeadmBootstrap, type AdminConnector } from './kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
-import { nodeSpecsOf } from '../contracts/topology.ts';
+import { nodeSpecsOf } from '../../cluster-model/contracts/topology.ts';
 import { FakeNode, type CommandHandler } from '../testing/fake-node.ts';
-import { completeSpec } from '../settings/resolve.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
 
 /** Ends at once, so the nodes are listed again. */
 const watch = async function* (): AsyncGenerator<never> {

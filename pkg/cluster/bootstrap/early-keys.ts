@@ -1,10 +1,10 @@
 /** Generates RSA keys for `kubeadm init` while a new cluster's first node boots, which leaves all but one core idle. */
 import { availableParallelism } from 'node:os';
 import { kubeadmPaths } from '../../kubeadm/config/constants.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import { currentRootfs, withOwnLibraries } from '../host/rootfs.ts';
-import { mustRun } from '../host/run-command.ts';
-import { cacheOf } from '../state/layout.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { currentRootfs, withOwnLibraries } from '../../host/rootfs.ts';
+import { mustRun } from '../../host/run-command.ts';
+import { cacheOf } from '../../cluster-model/state/layout.ts';
 
 const processesMax = 4;
 

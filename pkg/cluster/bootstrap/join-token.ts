@@ -5,8 +5,8 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { ignoreCodes } from '../../client/client-error.ts';
 import type { SecretList } from '../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../kubeadm/cluster/tokens.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { fixedToken, withoutFixedToken } from '../migration/join-token.ts';
 import { mustExec, readFileIfExists } from './node-commands.ts';
 

@@ -1,7 +1,7 @@
 import { errorMessage, isNotFound } from '../../base/errors.ts';
-import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import { ClusterError, type ClusterErrorCode } from '../../cluster-model/contracts/cluster-error.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { untilAborted } from '../../base/signals.ts';
 
 export interface NodeCommandOptions {

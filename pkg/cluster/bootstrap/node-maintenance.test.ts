@@ -1,5 +1,5 @@
 import { createCa } from '../../pki/certificates.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { renewControlPlanes, renewIfExpiring, renewKubelets } from './renew-certificates.ts';
 import { runsOtherRelease, upgradeNode } from '../upgrade/upgrade.ts';

@@ -2,11 +2,11 @@
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { readEtcdPlan } from '../../kubeadm/control-plane/etcd-plan.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
-import { finishAll } from '../host/in-parallel.ts';
-import { poll } from '../host/poll.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode, CommandOptions } from '../../cluster-model/contracts/node.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import { finishAll } from '../../host/in-parallel.ts';
+import { poll } from '../../host/poll.ts';
 import { mustExec, readFileIfExists } from './node-commands.ts';
 import { controlPlaneContainers } from './renew-certificates.ts';
 

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { attempt, errorMessage } from '../../base/errors.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { hasFile, mustExec, readFileIfExists } from './node-commands.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 
 /** kubeadm's certificates are valid for a year, and an upgrade renews them. */
 const renewBeforeDays = 30;

@@ -1,9 +1,9 @@
 /** Checks for a control plane that the user has changed, or has replaced with `kubeadm reset` and `kubeadm init`. */
 import { X509Certificate } from 'node:crypto';
 import { attempt } from '../../base/errors.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import { apiPort, hostnameOfNode } from '../contracts/topology.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { apiPort, hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import { readFileIfExists } from './node-commands.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
 
 const namesMax = 10;

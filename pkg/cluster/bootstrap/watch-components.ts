@@ -1,9 +1,9 @@
 /** Ends a wait as soon as a component that it depends on cannot start. */
 import { sleep, type Clock } from '../../base/clock.ts';
 import { linkSignal, untilAborted } from '../../base/signals.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { hostnameOfNode, isControlPlane } from '../../cluster-model/contracts/topology.ts';
 import { canInspect, NodeInspector, type ComponentFailure } from './component-failures.ts';
 
 const lookMs = 1_000;

@@ -1,8 +1,8 @@
 /** The calls from the command that takes a checkpoint or rolls back, to the agents on the nodes. All values are JSON. */
 import { OptionError } from '../../base/option-error.ts';
 import type { KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { SnapshotOptions } from '../contracts/workload-cluster.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { SnapshotOptions } from '../../cluster-model/contracts/workload-cluster.ts';
 
 /** The checkpoint that the commands use unless the user names another. */
 export const defaultCheckpoint = 'default';

@@ -1,4 +1,4 @@
-import { finishAll } from '../host/in-parallel.ts';
+import { finishAll } from '../../host/in-parallel.ts';
 import type { ClusterAgents, NodeCalls } from './contracts.ts';
 
 /** Calls all nodes at once. It waits for every call, even if one of them fails. */

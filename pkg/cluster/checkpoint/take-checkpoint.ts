@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { SnapshotOptions } from '../contracts/workload-cluster.ts';
+import type { SnapshotOptions } from '../../cluster-model/contracts/workload-cluster.ts';
 import { cannotRestartPods, type ClusterAgents } from './contracts.ts';
 import { onAllNodes } from './on-all-nodes.ts';
 import { rollBack, type RollbackOptions } from './roll-back.ts';

@@ -7,8 +7,8 @@ import type { Readable } from 'node:stream';
 import { assert, must } from '../../base/assert.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { untilAborted } from '../../base/signals.ts';
-import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
-import { Progress } from '../contracts/progress.ts';
+import { ClusterError, notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
 import {
   unknownMethodMessage,
   type AgentEvent,
@@ -17,17 +17,17 @@ import {
   type NodeState,
 } from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
-import { namespaceHostChecks } from '../host/namespace-checks.ts';
-import { ownInstallation, packageDirectory } from '../host/package-directory.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { namespaceHostChecks } from '../../host/namespace-checks.ts';
+import { ownInstallation, packageDirectory } from '../../host/package-directory.ts';
+import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import { LocalCluster } from './local-cluster.ts';
-import type { EngineHost } from '../config/cluster-settings.ts';
+import type { EngineHost } from '../../cluster-model/config/cluster-settings.ts';
 import type { ClusterHost } from '../backends/backend.ts';
 import type { AgentEngine, AgentMethods, StartedState } from '../backends/docker-backend.ts';
-import { sandboxFiles, sandboxOf } from '../state/layout.ts';
+import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
 import { workloadsNotReady } from '../bootstrap/wait-for-pods.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 
 const lookupMs = 5_000;
 

@@ -4,10 +4,10 @@ import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
 import { openBackend } from '../backends/drivers.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
-import { removeLeftovers } from '../host/removal.ts';
+import { removeLeftovers } from '../../host/removal.ts';
 import { NamedClusters } from '../named/named-clusters.ts';
-import { plannedNodes } from '../settings/resolve.ts';
-import { finishReset } from '../snapshot/open-cluster.ts';
+import { plannedNodes } from '../../cluster-model/settings/resolve.ts';
+import { finishReset } from '../saved/open-cluster.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 
 // The host's cgroups and kernel modules are not part of these tests.

@@ -3,19 +3,19 @@ import { utimes } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { isFreePort } from '../../base/http/free-port.ts';
-import type { Environment } from '../host/host-user.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
-import type { ForwardedPort } from '../contracts/node.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
-import { stateFiles } from '../state/layout.ts';
+import type { Environment } from '../../host/host-user.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { hostEndOf, type PortMapping } from '../../cluster-model/config/port-mappings.ts';
+import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
+import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { stateFiles } from '../../cluster-model/state/layout.ts';
 import type { ClusterBackend, ClusterHost } from '../backends/backend.ts';
 import { remoteHostOf } from '../drivers/docker/engine-address.ts';
 import { connectEngine } from '../drivers/docker/engine.ts';
 import { startPortRelay } from '../drivers/docker/port-relay.ts';
-import { openMappedPort } from '../forwarding/open-ports.ts';
-import { freePort } from '../host/free-port.ts';
-import { poll } from '../host/poll.ts';
+import { openMappedPort } from '../../host-network/forwarding/open-ports.ts';
+import { freePort } from '../../host/free-port.ts';
+import { poll } from '../../host/poll.ts';
 
 type HostEnd = Pick<PortMapping, 'listenAddress' | 'hostPort' | 'protocol'>;
 

@@ -5,18 +5,18 @@ import { SystemClock } from '../../base/clock.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { shellArgument } from '../../base/shell/quote.ts';
-import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
+import type { BuildRequest, BuiltImage } from '../../builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from '../checkpoint/contracts.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { Progress } from '../contracts/progress.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
-import type { DriverFeature } from '../contracts/driver-features.ts';
-import type { DownOptions, StopOptions } from '../contracts/node.ts';
-import type { SnapshotOptions } from '../contracts/workload-cluster.ts';
-import { freePort } from '../host/free-port.ts';
-import { removeGitIgnore } from '../host/git-ignore.ts';
-import { protectStateDirectory } from '../host/private-state.ts';
-import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import type { DriverFeature } from '../../cluster-model/contracts/driver-features.ts';
+import type { DownOptions, StopOptions } from '../../cluster-model/contracts/node.ts';
+import type { SnapshotOptions } from '../../cluster-model/contracts/workload-cluster.ts';
+import { freePort } from '../../host/free-port.ts';
+import { removeGitIgnore } from '../../host/git-ignore.ts';
+import { protectStateDirectory } from '../../host/private-state.ts';
+import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../../host/removal.ts';
 import { driverOfFiles, migrateRecord, recordOfSandbox } from '../migration/records.ts';
 import {
   differingSettings,
@@ -25,11 +25,11 @@ import {
   withChanges,
   type ClusterSpec,
   type CompleteSpec,
-} from '../settings/cluster-spec.ts';
-import { completeSpec } from '../settings/resolve.ts';
+} from '../../cluster-model/settings/cluster-spec.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
 import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
-import { forkedMounts } from '../snapshot/forked-mounts.ts';
+import { forkedMounts } from '../saved/forked-mounts.ts';
 import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
 import {
@@ -41,19 +41,19 @@ import {
   type Versions,
   writesToHost,
 } from '../backends/backend.ts';
-import { withClusterLock } from '../state/cluster-lock.ts';
-import type { ClusterRecord, StoredRecord } from '../state/formats.ts';
-import { withoutGonePaths } from '../host/host-paths.ts';
-import { stateFiles, kubeconfigOf, layoutOf } from '../state/layout.ts';
-import { currentSpec, hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';
-import { reportFullDisk } from '../state/disk-full.ts';
-import { profiles } from '../settings/profiles.ts';
-import { isOfflineEnvironment, type HostMount } from '../config/cluster-settings.ts';
+import { withClusterLock } from '../../cluster-model/state/cluster-lock.ts';
+import type { ClusterRecord, StoredRecord } from '../../cluster-model/state/formats.ts';
+import { withoutGonePaths } from '../../host/host-paths.ts';
+import { stateFiles, kubeconfigOf, layoutOf } from '../../cluster-model/state/layout.ts';
+import { currentSpec, hasCluster, hasRecord, writeRecord } from '../../cluster-model/state/cluster-record.ts';
+import { reportFullDisk } from '../../cluster-model/state/disk-full.ts';
+import { profiles } from '../../cluster-model/settings/profiles.ts';
+import { isOfflineEnvironment, type HostMount } from '../../cluster-model/config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
-import type { RemovedImage } from '../images/image-manager.ts';
-import type { ListedImage } from '../images/list-images.ts';
-import type { LoadedImage } from '../images/load-images.ts';
-import type { PrunedImages } from '../images/retention/unused-images.ts';
+import type { RemovedImage } from '../../images/image-manager.ts';
+import type { ListedImage } from '../../images/list-images.ts';
+import type { LoadedImage } from '../../images/load-images.ts';
+import type { PrunedImages } from '../../images/retention/unused-images.ts';
 import { runPlan } from './steps.ts';
 
 export type StartOptions = Partial<

@@ -1,16 +1,16 @@
 import { isFreePort } from '../../base/http/free-port.ts';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
 import type { ClusterStatus } from '../backends/backend.ts';
-import { isFastTimersEnvironment, isOfflineEnvironment } from '../config/cluster-settings.ts';
-import { freePort } from '../host/free-port.ts';
-import { hostRoutes } from '../host/host-networks.ts';
-import type { Environment } from '../host/host-user.ts';
+import { isFastTimersEnvironment, isOfflineEnvironment } from '../../cluster-model/config/cluster-settings.ts';
+import { freePort } from '../../host/free-port.ts';
+import { hostRoutes } from '../../host/host-networks.ts';
+import type { Environment } from '../../host/host-user.ts';
 import { hasUnknownOrigin } from '../migration/records.ts';
-import { type ClusterSpec, specOfNodes } from '../settings/cluster-spec.ts';
-import { specOfQuickFlags } from '../settings/quick-flags.ts';
-import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
-import type { ClusterRecord } from '../state/formats.ts';
-import { sandboxOf } from '../state/layout.ts';
+import { type ClusterSpec, specOfNodes } from '../../cluster-model/settings/cluster-spec.ts';
+import { specOfQuickFlags } from '../../cluster-model/settings/quick-flags.ts';
+import { openedManifest, readManifest } from '../saved/open-cluster.ts';
+import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
+import { sandboxOf } from '../../cluster-model/state/layout.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
 
 /** Returns the settings of the snapshot that a request restores, if it restores one. */

@@ -3,8 +3,8 @@ import type { VersionChoice } from '../../api/features/fallback-version.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ClusterStatus, StartRequest } from '../backends/backend.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { driverTraits } from '../contracts/driver-features.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
 import {
   checkSpec,
   differingSettings,
@@ -15,11 +15,11 @@ import {
   withoutSavedSettings,
   type ClusterSpec,
   type CompleteSpec,
-} from '../settings/cluster-spec.ts';
-import type { Profile } from '../settings/profiles.ts';
-import { completeSpec, resolveSpec, type HostConditions } from '../settings/resolve.ts';
-import { currentSpec } from '../state/cluster-record.ts';
-import type { ClusterOwner, ClusterRecord } from '../state/formats.ts';
+} from '../../cluster-model/settings/cluster-spec.ts';
+import type { Profile } from '../../cluster-model/settings/profiles.ts';
+import { completeSpec, resolveSpec, type HostConditions } from '../../cluster-model/settings/resolve.ts';
+import { currentSpec } from '../../cluster-model/state/cluster-record.ts';
+import type { ClusterOwner, ClusterRecord } from '../../cluster-model/state/formats.ts';
 
 export interface ClusterRequest
   extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force' | 'recoversEtcd'> {

@@ -5,16 +5,16 @@ import { isAtLeast } from '../../base/kubernetes-version.ts';
 import { configMaps } from '../../client/resources.ts';
 import type { ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
 import { connectAdmin } from '../bootstrap/admin-client.ts';
-import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
-import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
-import { stepRunner } from '../host/step-runner.ts';
+import { ClusterError, isNodeFailure } from '../../cluster-model/contracts/cluster-error.ts';
+import { checkFlagFiles, checkMountPoints } from '../../host/host-paths.ts';
+import { stepRunner } from '../../host/step-runner.ts';
 import { rejectInheritedMounts } from '../migration/shared-mounts.ts';
-import { hasSetting, withChanges } from '../settings/cluster-spec.ts';
-import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
+import { hasSetting, withChanges } from '../../cluster-model/settings/cluster-spec.ts';
+import { hiddenHostNetworks } from '../../cluster-model/settings/range-conflicts.ts';
 import { resumeHint } from '../bootstrap/run-kubeadm.ts';
-import { checkConflicts } from '../settings/setting-conflicts.ts';
-import { hasRecord, writeRecord } from '../state/cluster-record.ts';
-import { reportFullDisk } from '../state/disk-full.ts';
+import { checkConflicts } from '../../cluster-model/settings/setting-conflicts.ts';
+import { hasRecord, writeRecord } from '../../cluster-model/state/cluster-record.ts';
+import { reportFullDisk } from '../../cluster-model/state/disk-full.ts';
 import {
   checkPortMappings,
   privilegedPortsFix,

@@ -8,12 +8,12 @@ import { lstatSync, realpathSync, statSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { poll } from '../host/poll.ts';
-import { allPids, childPids, isRunning, listDirectory, readValue, signalProcess } from '../host/proc.ts';
-import { removePath } from '../host/removal.ts';
-import { withClusterLock } from '../state/cluster-lock.ts';
-import { cacheFiles, cacheOf } from '../state/layout.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { poll } from '../../host/poll.ts';
+import { allPids, childPids, isRunning, listDirectory, readValue, signalProcess } from '../../host/proc.ts';
+import { removePath } from '../../host/removal.ts';
+import { withClusterLock } from '../../cluster-model/state/cluster-lock.ts';
+import { cacheFiles, cacheOf } from '../../cluster-model/state/layout.ts';
 
 /** All links to a file have the same mode, so this bit reaches the other clusters wherever they are. */
 const stickyBit = 0o1000;

@@ -3,10 +3,10 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fro
 import path from 'node:path';
 import { installed, namespacesDriver, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { toolboxFor } from '../host/toolbox.ts';
-import { linkLayerCommand } from '../images/shared-layers/layer-commands.ts';
-import { removeUnusedLayers, sharedLayerId, snapshotsInRoot } from '../images/shared-layers/layer-store.ts';
-import { linkTestRootfs } from '../rootfs/rootfs.fixture.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
+import { linkLayerCommand } from '../../images/shared-layers/layer-commands.ts';
+import { removeUnusedLayers, sharedLayerId, snapshotsInRoot } from '../../images/shared-layers/layer-store.ts';
+import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { convertLinkedLayers } from './linked-layers.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));

@@ -2,14 +2,14 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
-import { toolboxFor } from '../host/toolbox.ts';
-import { scriptCommand } from '../host/shell-script.ts';
-import { discardNodeTemplate } from '../images/node-images/node-template.ts';
-import { mergeLayersCommand } from '../images/shared-layers/layer-commands.ts';
-import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../images/shared-layers/layer-store.ts';
-import { isComponentLayer } from '../images/store/built-in-images.ts';
-import { imagePlaces } from '../images/store/cluster-images.ts';
-import { sandboxFiles } from '../state/layout.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
+import { discardNodeTemplate } from '../../images/node-images/node-template.ts';
+import { mergeLayersCommand } from '../../images/shared-layers/layer-commands.ts';
+import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../../images/shared-layers/layer-store.ts';
+import { isComponentLayer } from '../../images/store/built-in-images.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { sandboxFiles } from '../../cluster-model/state/layout.ts';
 
 interface LinkedLayer {
   /** It exceeds the number of snapshots if a cache has links too. */

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { ClusterNode, CommandOptions, CommandResult } from '../contracts/node.ts';
+import type { ClusterNode, CommandOptions, CommandResult } from '../../cluster-model/contracts/node.ts';
 
 /** The exit code for an unknown subcommand. */
 const usageExitCode = 2;

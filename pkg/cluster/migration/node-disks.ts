@@ -1,9 +1,9 @@
 import { existsSync, lstatSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { HostMount } from '../config/cluster-settings.ts';
-import { listDirectory } from '../host/proc.ts';
-import { pathOnDisk } from '../state/node-disk.ts';
+import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
+import { listDirectory } from '../../host/proc.ts';
+import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
 
 const mergedDirectories = new Set(['/usr', '/usr/local', '/var', '/opt']);
 const systemDirectories = /^\/(usr\/(s?bin|lib.*|share|local\/bin)|var\/(lib|log|run)|opt\/cni)$/;

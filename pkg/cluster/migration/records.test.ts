@@ -3,9 +3,9 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
-import { isCompleteSpec, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { quickFlags } from '../settings/quick-flags.ts';
-import { plannedNodes } from '../settings/resolve.ts';
+import { isCompleteSpec, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { quickFlags } from '../../cluster-model/settings/quick-flags.ts';
+import { plannedNodes } from '../../cluster-model/settings/resolve.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 
 let directory = '';

@@ -4,16 +4,16 @@
  */
 import { existsSync } from 'node:fs';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
-import { driverTraits } from '../contracts/driver-features.ts';
-import { isControlPlane } from '../contracts/topology.ts';
-import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { specOfQuickFlags } from '../settings/quick-flags.ts';
-import { completeSpec } from '../settings/resolve.ts';
-import { addOnsOfPhases } from '../settings/setting-types.ts';
-import { hasRecord } from '../state/cluster-record.ts';
-import type { ClusterRecord, PartialRecord, StoredRecord } from '../state/formats.ts';
-import { kubeadmRanges } from '../state/kubeadm-ranges.ts';
-import { binFiles, binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
+import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
+import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
+import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { specOfQuickFlags } from '../../cluster-model/settings/quick-flags.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
+import { addOnsOfPhases } from '../../cluster-model/settings/setting-types.ts';
+import { hasRecord } from '../../cluster-model/state/cluster-record.ts';
+import type { ClusterRecord, PartialRecord, StoredRecord } from '../../cluster-model/state/formats.ts';
+import { kubeadmRanges } from '../../cluster-model/state/kubeadm-ranges.ts';
+import { binFiles, binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../../cluster-model/state/layout.ts';
 import { formerCniPlugins } from './cni-plugins.ts';
 
 /** Returns the settings that the control plane was installed with, from its flags. */

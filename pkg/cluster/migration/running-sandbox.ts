@@ -1,7 +1,7 @@
 /** Supports a sandbox that release 2.1.0 or older has started, and that is still running. */
 import { existsSync } from 'node:fs';
-import { sandboxPid, scriptsOfInit } from '../host/sandbox-process.ts';
-import { scriptCommand } from '../host/shell-script.ts';
+import { sandboxPid, scriptsOfInit } from '../../host/sandbox-process.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
 
 /** A sandbox that release 1.36.0 started uses the host's tools instead of a root filesystem. */
 export function usesHostTools(root: string): boolean {

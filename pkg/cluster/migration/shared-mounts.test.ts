@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
-import { stateFiles } from '../state/layout.ts';
+import { stateFiles } from '../../cluster-model/state/layout.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 
 /** Creates two clusters with one mount, which the second has inherited as a fork of release 2.5.0 did. */

@@ -5,11 +5,11 @@
 import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
-import type { HostMount } from '../config/cluster-settings.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { readConnection } from '../host/connection.ts';
-import type { ClusterRecord } from '../state/formats.ts';
-import { defaultStateDirectory, stateFiles } from '../state/layout.ts';
+import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { readConnection } from '../../host/connection.ts';
+import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
+import { defaultStateDirectory, stateFiles } from '../../cluster-model/state/layout.ts';
 
 function authorityOf(stateDirectory: string): string | undefined {
   return attempt(() => /certificate-authority-data: *(\S+)/.exec(readConnection(stateDirectory))?.[1]);

@@ -1,9 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
-import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
-import { makePrivate, protectUserCache } from '../host/private-state.ts';
-import { defaultStateDirectory } from '../state/layout.ts';
+import { invokingUser, type Environment, type HostUser } from '../../host/host-user.ts';
+import { makePrivate, protectUserCache } from '../../host/private-state.ts';
+import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {

@@ -1,9 +1,9 @@
 /** Keeps a command that loses data from guessing which cluster the user means. */
 import { attempt } from '../../base/errors.ts';
 import { shellArgument } from '../../base/shell/quote.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { readConnection } from '../host/connection.ts';
-import { hasCluster } from '../state/cluster-record.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { readConnection } from '../../host/connection.ts';
+import { hasCluster } from '../../cluster-model/state/cluster-record.ts';
 import type { NamedClusters } from './named-clusters.ts';
 import { contextOfKubeconfigs, type CurrentContext } from './user-kubeconfig.ts';
 

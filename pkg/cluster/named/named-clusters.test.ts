@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { poll } from '../host/poll.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { poll } from '../../host/poll.ts';
 import { withClusterSelector } from './fix-commands.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import { withContext } from './kubeconfig-text.ts';
 import { NamedClusters } from './named-clusters.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';

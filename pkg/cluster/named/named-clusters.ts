@@ -4,11 +4,11 @@ import { errorMessage } from '../../base/errors.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { readConnection } from '../host/connection.ts';
-import { removeEmpty } from '../host/removal.ts';
-import { namesIn } from '../host/state-directory.ts';
-import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { readConnection } from '../../host/connection.ts';
+import { removeEmpty } from '../../host/removal.ts';
+import { namesIn } from '../../host/state-directory.ts';
+import { checkSpec, type ClusterSpec, hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
 import { hasOwnerExited } from './cluster-owner.ts';
 import { contextServer, isContextServer } from './context-server.ts';
 import { clustersDirectory, protectHomeDirectories } from './home-directories.ts';
@@ -35,12 +35,12 @@ import {
   type CurrentContext,
 } from './user-kubeconfig.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
-import { lockHolder } from '../state/cluster-lock.ts';
-import { hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';
-import type { StoredRecord } from '../state/formats.ts';
+import { lockHolder } from '../../cluster-model/state/cluster-lock.ts';
+import { hasCluster, hasRecord, writeRecord } from '../../cluster-model/state/cluster-record.ts';
+import type { StoredRecord } from '../../cluster-model/state/formats.ts';
 import type { ClusterHost } from '../backends/backend.ts';
-import { stateFiles } from '../state/layout.ts';
-import { profiles } from '../settings/profiles.ts';
+import { stateFiles } from '../../cluster-model/state/layout.ts';
+import { profiles } from '../../cluster-model/settings/profiles.ts';
 import { requireFreePorts } from '../lifecycle/host-ports.ts';
 
 export const defaultName = 'default';

@@ -10,9 +10,9 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterHost } from '../backends/backend.ts';
 import { openBackend } from '../backends/drivers.ts';
-import { Progress } from '../contracts/progress.ts';
-import { builtInCommand } from '../host/built-in-kubectl.ts';
-import { ownInstallation } from '../host/package-directory.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
+import { builtInCommand } from '../../host/built-in-kubectl.ts';
+import { ownInstallation } from '../../host/package-directory.ts';
 import { NamedClusters } from './named-clusters.ts';
 
 /** A shell waits with little memory. In the background it is no descendant of the owner, whose tree an IDE may kill. */

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
-import { hasSharedBuild } from '../rootfs/shared-cache.ts';
-import { kubeconfigOf } from '../state/layout.ts';
+import { hasSharedBuild } from '../../rootfs/shared-cache.ts';
+import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
 import { fakeBackend, quietHost, startedCluster } from '../testing/fake-backend.ts';
 import { currentOwner } from './cluster-owner.ts';
 import { clustersDirectory } from './home-directories.ts';
@@ -13,7 +13,7 @@ import { startReaper } from './reaper.ts';
 import { createTemporaryCluster, type RemovableCluster } from './temporary-cluster.ts';
 
 jest.mock('./reaper.ts', () => ({ startReaper: jest.fn() }));
-jest.mock('../rootfs/shared-cache.ts', () => ({ hasSharedBuild: jest.fn() }));
+jest.mock('../../rootfs/shared-cache.ts', () => ({ hasSharedBuild: jest.fn() }));
 
 const spec = { driver: 'namespaces' } as const;
 const dismissReaper = jest.fn();

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { builtInKubectl, type Kubectl } from '../host/built-in-kubectl.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import type { Progress } from '../contracts/progress.ts';
-import { checkResult } from '../host/run-command.ts';
+import { builtInKubectl, type Kubectl } from '../../host/built-in-kubectl.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import type { Progress } from '../../cluster-model/contracts/progress.ts';
+import { checkResult } from '../../host/run-command.ts';
 import type { RunningCluster } from '../lifecycle/local-cluster.ts';
-import { hasSetting } from '../settings/cluster-spec.ts';
+import { hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
-import type { Installation } from '../host/package-directory.ts';
-import { poll } from '../host/poll.ts';
+import type { Installation } from '../../host/package-directory.ts';
+import { poll } from '../../host/poll.ts';
 
 export interface DemoHost extends Installation {
   readonly progress: Progress;

@@ -3,8 +3,8 @@ import path from 'node:path';
 import { must } from '../../base/assert.ts';
 import { stub } from '../../base/testing/stub.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import type { CommandResult } from '../contracts/node.ts';
-import { sandboxLog, sandboxLogs, sandboxOf } from '../state/layout.ts';
+import type { CommandResult } from '../../cluster-model/contracts/node.ts';
+import { sandboxLog, sandboxLogs, sandboxOf } from '../../cluster-model/state/layout.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { exportLogs } from './export-logs.ts';
 

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import type { CommandResult, ClusterNode } from '../contracts/node.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
-import { sandboxOf, sandboxLog, sandboxLogs } from '../state/layout.ts';
+import type { CommandResult, ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import { sandboxOf, sandboxLog, sandboxLogs } from '../../cluster-model/state/layout.ts';
 
 /** Longer logs are truncated at the start. Only one file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;

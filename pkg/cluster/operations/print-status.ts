@@ -1,12 +1,12 @@
 import { SystemClock } from '../../base/clock.ts';
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
-import { builtInKubectl } from '../host/built-in-kubectl.ts';
+import { builtInKubectl } from '../../host/built-in-kubectl.ts';
 import { canInspect, NodeInspector, systemComponents } from '../bootstrap/component-failures.ts';
 import { readStaticManifests } from '../bootstrap/static-manifests.ts';
 import { quorumWarning } from '../bootstrap/control-planes.ts';
-import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
-import { tunnelWarning, updateTunnel } from '../tunnel/tunnel.ts';
+import type { ForwardedPort, ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import { tunnelWarning, updateTunnel } from '../../host-network/tunnel/tunnel.ts';
 import type { LocalCluster } from '../lifecycle/local-cluster.ts';
 
 const recentExitMs = 15_000;

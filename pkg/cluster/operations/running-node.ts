@@ -1,7 +1,7 @@
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import type { ClusterBackend, ClusterStatus } from '../backends/backend.ts';
-import { hostnameOfNode, kindNameOf } from '../contracts/topology.ts';
+import { hostnameOfNode, kindNameOf } from '../../cluster-model/contracts/topology.ts';
 
 export function isNodeName(word: string): boolean {
   return /^[mw]\d*-k8s$/.test(word) || kindNameOf(word) !== undefined;

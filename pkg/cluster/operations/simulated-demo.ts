@@ -4,9 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ClusterHost } from '../backends/backend.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { builtInCommand } from '../host/built-in-kubectl.ts';
-import { stateFiles } from '../state/layout.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { builtInCommand } from '../../host/built-in-kubectl.ts';
+import { stateFiles } from '../../cluster-model/state/layout.ts';
 import { showNginx, type DemoHost } from './demo.ts';
 
 const controlPlaneArgs = ['control-plane', '--nodes=2', '--containers=simulated'];

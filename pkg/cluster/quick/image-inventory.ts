@@ -1,5 +1,5 @@
-import type { ListedImage } from '../images/list-images.ts';
-import type { StoredLayer } from '../images/oci/oci-layout.ts';
+import type { ListedImage } from '../../images/list-images.ts';
+import type { StoredLayer } from '../../images/oci/oci-layout.ts';
 
 /** The response to GET /images of the control API. */
 export interface ImageInventory {

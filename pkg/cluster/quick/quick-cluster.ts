@@ -7,15 +7,21 @@ import { waitForClusterNodes, writeKubeconfig } from '../bootstrap/admin-client.
 import type { BootedNodes, Bootstrap, BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
-import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import { adminEntries, loadAdminConfig, withServer } from '../host/admin-kubeconfig.ts';
-import { poll } from '../host/poll.ts';
+import { ClusterError, type ClusterErrorCode } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { adminEntries, loadAdminConfig, withServer } from '../../host/admin-kubeconfig.ts';
+import { poll } from '../../host/poll.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
-import { apiPort } from '../contracts/topology.ts';
+import { apiPort } from '../../cluster-model/contracts/topology.ts';
 import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from '../bootstrap/exit-reason.ts';
-import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '../config/quick-node.ts';
+import {
+  adminFile,
+  controlSocket,
+  joinFile,
+  externalAdminFile,
+  logFile,
+} from '../../cluster-model/config/quick-node.ts';
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 

@@ -3,8 +3,8 @@ import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '../../base/clock.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import type { CommandOptions, CommandResult } from '../contracts/node.ts';
-import { Progress } from '../contracts/progress.ts';
+import type { CommandOptions, CommandResult } from '../../cluster-model/contracts/node.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { isHalfStopped, shutDown, shutDownFirst, type ShutdownOptions } from './shut-down.ts';
 

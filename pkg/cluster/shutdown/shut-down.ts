@@ -1,13 +1,13 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { errorMessage } from '../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
-import { isFullDisk } from '../state/disk-full.ts';
-import { transientFiles } from '../state/layout.ts';
+import { isFullDisk } from '../../cluster-model/state/disk-full.ts';
+import { transientFiles } from '../../cluster-model/state/layout.ts';
 
 export interface ShutdownHost {
   /** Prints a line for the user. */

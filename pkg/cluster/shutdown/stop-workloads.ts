@@ -1,8 +1,8 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import { checkResult } from '../host/run-command.ts';
-import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
-import { hostnameOfNode } from '../contracts/topology.ts';
+import { checkResult } from '../../host/run-command.ts';
+import type { ClusterNode, CommandOptions } from '../../cluster-model/contracts/node.ts';
+import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import { execWithBundleFallback } from '../migration/node-commands.ts';
 import { graceSecondsMax, parsePodReport } from './pod-report.ts';
 import { withinTime } from './within-time.ts';

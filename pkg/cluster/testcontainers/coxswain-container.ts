@@ -15,24 +15,24 @@ import { fileOfArchive } from '../drivers/docker/container-files.ts';
 import { formerImage } from '../drivers/docker/image-names.ts';
 import { ensureNodeImage } from '../drivers/docker/node-image.ts';
 import { officialImage } from '../drivers/docker/pull-image.ts';
-import { rangesOf } from '../config/address-ranges.ts';
-import { isFastTimersEnvironment, isOfflineEnvironment } from '../config/cluster-settings.ts';
+import { rangesOf } from '../../cluster-model/config/address-ranges.ts';
+import { isFastTimersEnvironment, isOfflineEnvironment } from '../../cluster-model/config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
-import { Progress } from '../contracts/progress.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
 import {
   type BuildImageOptions,
   type ClusterState,
   requireSnapshotOptions,
   type SnapshotOptions,
   type WorkloadCluster,
-} from '../contracts/workload-cluster.ts';
-import { ignoreInGit } from '../host/git-ignore.ts';
-import { ownInstallation } from '../host/package-directory.ts';
-import { defaultStateDirectory } from '../state/layout.ts';
+} from '../../cluster-model/contracts/workload-cluster.ts';
+import { ignoreInGit } from '../../host/git-ignore.ts';
+import { ownInstallation } from '../../host/package-directory.ts';
+import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
-import { withServer } from '../host/admin-kubeconfig.ts';
+import { withServer } from '../../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
 import { lastFlagValue } from './container-flags.ts';
 import { exportContainerLogs } from './container-logs.ts';
@@ -42,9 +42,9 @@ import { ImageLoader } from './image-loader.ts';
 import { clusterWaitStrategy } from './wait-for-cluster.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
-import { clusterSettingsOf } from '../settings/cluster-spec.ts';
-import { completeSpec } from '../settings/resolve.ts';
-import { registryName } from '../settings/spec-values.ts';
+import { clusterSettingsOf } from '../../cluster-model/settings/cluster-spec.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
+import { registryName } from '../../cluster-model/settings/spec-values.ts';
 import type { SaveImage } from './save-image.ts';
 
 const apiPort = 6443;

@@ -7,6 +7,6 @@ export type {
   ClusterState,
   SnapshotOptions,
   WorkloadCluster,
-} from '../contracts/workload-cluster.ts';
+} from '../../cluster-model/contracts/workload-cluster.ts';
 export type { ClusterHandle } from '../../recording/cluster-handle.ts';
 export { recordOnFailure, type FailureOptions, type RecordOptions } from '../../recording/record-on-failure.ts';

@@ -1,5 +1,5 @@
 import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
-import { Progress } from '../contracts/progress.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { FakeNode } from './fake-node.ts';
 
 /** Returns a host that prints nothing, and whose clusters have these back ends. */

@@ -7,8 +7,8 @@ import { createInterface } from 'node:readline';
 import { removeTree } from '../../base/files/file-tree.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import type { NodeList, PodList } from '../../generated/types/core-v1.ts';
-import { mustRun, runCommand } from '../host/run-command.ts';
-import { readManifest } from '../snapshot/open-cluster.ts';
+import { mustRun, runCommand } from '../../host/run-command.ts';
+import { readManifest } from '../saved/open-cluster.ts';
 
 /** Clusters that release 29933703 saved are upgraded and downgraded with their pods running. */
 jest.setTimeout(900_000);

@@ -1,7 +1,7 @@
-import type { KubeadmPatch } from '../config/component-settings.ts';
-import { sharedDiskFlags } from '../config/shared-disk.ts';
-import type { ClusterNode } from '../contracts/node.ts';
-import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
+import type { KubeadmPatch } from '../../cluster-model/config/component-settings.ts';
+import { sharedDiskFlags } from '../../cluster-model/config/shared-disk.ts';
+import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { hostnameOfNode, isControlPlane } from '../../cluster-model/contracts/topology.ts';
 import { waitForClusterNodes } from '../bootstrap/admin-client.ts';
 import { type BringUpOptions, installsPodNetwork } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';

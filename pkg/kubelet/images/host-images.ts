@@ -12,7 +12,7 @@ import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitut
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
-/** The file that a local cluster's driver writes to each node (pkg/cluster/images/store/built-in-images.ts). */
+/** The file that a local cluster's driver writes to each node (pkg/images/store/built-in-images.ts). */
 interface Settings {
   readonly offline?: boolean;
   /** Image IDs by full name. */

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { namespaces } from '../../../pkg/client/resources.ts';
-import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { mustRun } from '../../../pkg/host/run-command.ts';
 import { definitionManifest, shopManifests } from '../../robustness/rollback/shop.ts';
 import { applyManifests, waitForDeployment, waitUntilTrue } from '../../robustness/rollback/tested-cluster.ts';
 import { median } from '../../support/median.ts';

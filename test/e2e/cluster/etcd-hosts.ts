@@ -3,7 +3,7 @@ import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync } from 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
-import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { mustRun } from '../../../pkg/host/run-command.ts';
 import type { ClientConfig, ClientResult } from './etcd-client.ts';
 
 const network = '10.77.0';

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { mustRun } from '../../../pkg/host/run-command.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { cli } from '../../support/temporary-cluster.ts';
 

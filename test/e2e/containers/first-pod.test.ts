@@ -4,7 +4,7 @@ import path from 'node:path';
 import { getContainerRuntimeClient } from 'testcontainers';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { mustRun } from '../../../pkg/host/run-command.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { cli } from '../../support/temporary-cluster.ts';
 import { rememberEngine } from './remember-engine.ts';

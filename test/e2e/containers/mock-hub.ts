@@ -4,7 +4,7 @@ import { createServer as createProxy } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
-import { imageName, layoutImages } from '../../../pkg/cluster/images/oci/layout-index.ts';
+import { imageName, layoutImages } from '../../../pkg/images/oci/layout-index.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 
 export interface MockHub {

@@ -4,8 +4,8 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { recordFormat } from '../../../pkg/cluster/state/formats.ts';
-import { stateFiles } from '../../../pkg/cluster/state/layout.ts';
+import { recordFormat } from '../../../pkg/cluster-model/state/formats.ts';
+import { stateFiles } from '../../../pkg/cluster-model/state/layout.ts';
 import { extractDiskFiles } from '../../../pkg/snapshot/disk-files.ts';
 import { openSavedFile } from '../../../pkg/snapshot/open-saved-file.ts';
 

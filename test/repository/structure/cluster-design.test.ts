@@ -1,10 +1,19 @@
-/** Keeps the knowledge of stored paths and of drivers in the modules of pkg/cluster that own it. */
+/** Keeps the knowledge of stored paths and of drivers in the modules that own it. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const repository = path.resolve(__dirname, '../../..');
-const sources = execFileSync('find', ['pkg/cluster', 'cmd/cli', 'cmd/cluster', '-name', '*.ts'], { cwd: repository })
+const packages = [
+  'pkg/cluster',
+  'pkg/cluster-model',
+  'pkg/host',
+  'pkg/host-network',
+  'pkg/images',
+  'pkg/rootfs',
+  'pkg/builder',
+];
+const sources = execFileSync('find', [...packages, 'cmd/cli', 'cmd/cluster', '-name', '*.ts'], { cwd: repository })
   .toString()
   .split('\n')
   .filter((file) => file !== '' && !/\.(test|fixture)\.ts$|\/testing\//.test(file));
@@ -14,7 +23,7 @@ const filesWith = (pattern: RegExp): string[] =>
 
 test('only the state package names an entry of a state directory', () => {
   const entry = /path\.join\([\w.#]*stateDirectory, ['`]|'(machines|quick|registry|mounts)\.json'/;
-  expect(filesWith(entry)).toEqual(['pkg/cluster/state/layout.ts']);
+  expect(filesWith(entry)).toEqual(['pkg/cluster-model/state/layout.ts']);
 });
 
 test("only one module chooses code by a driver's name", () => {
@@ -26,15 +35,15 @@ test("only one module knows the layout of a node's disk", () => {
   const directory = /\bvar-(lib|log)\b|\b(etc|cni)\\?\/(upper|work)\b|\bdisk\\?\/%|\/var\/lib\/coxswain-checkpoints/;
   const bootFile = /('|\}\/)boot\.(env|log)['`]|path\.join\(.*, '(pid|fstab|services)'\)/;
   const otherEntry = /path\.join\(([\w.#]*\bdisk|nodeDirectory\([^)]*\)), ['`]/;
-  expect(filesWith(directory)).toEqual(['pkg/cluster/state/node-disk.ts']);
-  expect(filesWith(bootFile)).toEqual(['pkg/cluster/state/node-disk.ts']);
+  expect(filesWith(directory)).toEqual(['pkg/cluster-model/state/node-disk.ts']);
+  expect(filesWith(bootFile)).toEqual(['pkg/cluster-model/state/node-disk.ts']);
   expect(filesWith(otherEntry)).toEqual([]);
 });
 
 test('the operations on a cluster leave it to the back end to ask whether it is quick', () => {
   const question = /\bisQuick\b|\bquick(\)| [!=]==| \?| &&| \|\|)|instanceof NamespaceDriver/;
   const operations =
-    /^pkg\/cluster\/(backends|bootstrap|builder|checkpoint|images|operations|quick|shutdown|upgrade)\//;
+    /^pkg\/(builder|images|cluster\/(backends|bootstrap|checkpoint|operations|quick|shutdown|upgrade))\//;
   const askingFiles = filesWith(question).filter((file) => operations.test(file));
   expect(askingFiles).toEqual(['pkg/cluster/backends/namespaces-backend.ts']);
 });

@@ -35,8 +35,8 @@ test('only programs and the entry points of libraries know the default version',
     'pkg/base/options.ts',
     'pkg/base/parse-kubernetes-version.ts',
     // startCluster(), and the commands that create clusters.
-    'pkg/cluster/settings/resolve.ts',
-    'pkg/cluster/settings/settings.ts',
+    'pkg/cluster-model/settings/resolve.ts',
+    'pkg/cluster-model/settings/settings.ts',
     // startControlPlane(), and envtest's programs.
     'pkg/embedded/core.ts',
     'pkg/embedded/envtest/asset-scripts.ts',

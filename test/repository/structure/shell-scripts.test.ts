@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isTest, listFiles, root } from './source-tree.ts';
 
-const sources = listFiles(/^(pkg\/cluster|cmd)\/.*\.ts$/)
+const sources = listFiles(/^(pkg\/(cluster[^/]*|host[^/]*|images|rootfs|builder)|cmd)\/.*\.ts$/)
   .filter((file) => !isTest(file))
   .map((file) => ({ file, text: readFileSync(path.join(root, file), 'utf8') }));
 

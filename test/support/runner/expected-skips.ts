@@ -3,7 +3,7 @@
  * systemd, both versions of cgroups, a kernel with IP sets, or Tilt and ko. Any other skip is then a failure.
  */
 const needsHostFeature: readonly string[] = [
-  'pkg/cluster/host/cgroups.integration.test.ts',
+  'pkg/host/cgroups.integration.test.ts',
   'pkg/kubelet/cgroups/systemd-cgroups.integration.test.ts',
   'pkg/kubelet/shutdown/logind-watch.integration.test.ts',
   'pkg/proxy/ipvs/ipvs.integration.test.ts',

@@ -4,7 +4,7 @@
 export const longUnitFiles: readonly string[] = [
   'cmd/ingress-controller/gateway-crds.test.ts',
   'pkg/addons/vpa/control-plane.test.ts',
-  'pkg/cluster/rootfs/fetch-packages.test.ts',
+  'pkg/rootfs/fetch-packages.test.ts',
   'pkg/dashboard/lessons/lesson-namespace.test.ts',
   'pkg/diagnosis/recorded-cases.test.ts',
   'pkg/embedded/long-names.test.ts',
@@ -37,7 +37,7 @@ export const node24Files: readonly string[] = [
   'pkg/apiserver/outgoing/',
   'pkg/base/(crypto|http|x509)/',
   'pkg/client/http',
-  'pkg/cluster/builder/engine/',
+  'pkg/builder/engine/',
   'pkg/kubelet/server/',
   'pkg/pki/',
   'pkg/transport/',
@@ -77,7 +77,7 @@ export const e2eImageFiles: readonly string[] = [
 
 /** What a cluster has stored must survive faults and upgrades. */
 export const e2eStorageFiles: readonly string[] = [
-  'pkg/cluster/snapshot/released-clusters.e2e',
+  'pkg/cluster/saved/released-clusters.e2e',
   'pkg/cluster/upgrade/change-version.e2e',
   'test/e2e/released-files.e2e',
   'test/robustness/faults/faults.e2e',

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { mustRun } from '../../../pkg/host/run-command.ts';
 import { cli, repository } from '../../support/temporary-cluster.ts';
 
 /** `deploy/fetch-clients.sh` puts upstream's kubectl and Helm here. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { KubeletCalls } from '../../../kubelet/contracts/rollback-calls.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { NodeCalls, ObjectCalls } from '../contracts.ts';
 import type { CallRequest, CallResponse } from './protocol.ts';
 

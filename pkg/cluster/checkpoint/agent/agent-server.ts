@@ -4,8 +4,8 @@ import path from 'node:path';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { answerCalls, callMethod } from '../../../base/line-calls.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { serveUntil } from '../../host/serve-until.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { serveUntil } from '../../../host/serve-until.ts';
 import type { NodeCalls, ObjectCalls } from '../contracts.ts';
 import type { CallRequest, CallResponse } from './protocol.ts';
 

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { openLocalKeys } from '../../../apiserver/storage/encryption/encryption.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import { EtcdClient } from '../../../etcd/client/etcd-client.ts';
-import { notRunningError } from '../../contracts/cluster-error.ts';
-import { readValue } from '../../host/proc.ts';
+import { notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { readValue } from '../../../host/proc.ts';
 import { findComponent } from '../node/pod-processes.ts';
 import { EtcdObjectStore } from '../objects/etcd-store.ts';
 

@@ -1,6 +1,6 @@
 /** An agent listens on a Unix socket that only the node's root can open. One connection is one session. */
 import type { MethodCall } from '../../../base/line-calls.ts';
-import type { ClusterErrorCode } from '../../contracts/cluster-error.ts';
+import type { ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
 
 /** A node can run another release than the host. Calls can be added, but any other change needs another name. */
 export const agentSocket = '/run/coxswain-checkpoints/agent-1.sock';

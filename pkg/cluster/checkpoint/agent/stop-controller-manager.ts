@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { listen } from '../../../base/http/listen.ts';
 import { suspensionSignal, suspensionSocket } from '../../../controller/suspension.ts';
-import { signalProcess } from '../../host/proc.ts';
+import { signalProcess } from '../../../host/proc.ts';
 import { cannotRollBack } from '../contracts.ts';
 import { findComponent } from '../node/pod-processes.ts';
 

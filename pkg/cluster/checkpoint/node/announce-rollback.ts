@@ -1,5 +1,5 @@
 import { noteRollback, rollbackSignal } from '../../../base/rollbacks.ts';
-import { allPids, readValue, signalProcess } from '../../host/proc.ts';
+import { allPids, readValue, signalProcess } from '../../../host/proc.ts';
 
 /** The components that remember something about objects. */
 const components = [

@@ -1,8 +1,8 @@
 /** What is mounted inside a volume is not a part of it. A bind mount can have the same device as the volume. */
 import path from 'node:path';
 import { removeTree, walkTree } from '../../../base/files/file-tree.ts';
-import { isAtOrBelow } from '../../config/cluster-settings.ts';
-import { mountPoints } from '../../host/mount-points.ts';
+import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { mountPoints } from '../../../host/mount-points.ts';
 import { resolveLinks } from './own-volumes.ts';
 
 /** Returns the mount points inside a volume, relative to it. */

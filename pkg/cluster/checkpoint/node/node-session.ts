@@ -2,9 +2,9 @@ import type { CriClient } from '../../../cri/client/cri-client.ts';
 import { configSourceAnnotation, podUidLabel } from '../../../kubelet/contracts/labels.ts';
 import { rollbackSocketName } from '../../../kubelet/contracts/rollback-calls.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { poll } from '../../host/poll.ts';
-import { listDirectory, signalProcess } from '../../host/proc.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { poll } from '../../../host/poll.ts';
+import { listDirectory, signalProcess } from '../../../host/proc.ts';
 import { AgentClient } from '../agent/agent-client.ts';
 import type {
   CheckpointSummary,

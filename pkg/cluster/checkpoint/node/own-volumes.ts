@@ -8,9 +8,9 @@ import { ignoreErrno } from '../../../base/errors.ts';
 import { entriesIn } from '../../../kubelet/contracts/directory-entries.ts';
 import { savedAtFile } from '../../../kubelet/contracts/restored-node.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
-import { isAtOrBelow } from '../../config/cluster-settings.ts';
-import { mountPoints } from '../../host/mount-points.ts';
-import { kindVolumes } from '../../state/node-disk.ts';
+import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { mountPoints } from '../../../host/mount-points.ts';
+import { kindVolumes } from '../../../cluster-model/state/node-disk.ts';
 import type { VolumeDirectory } from '../contracts.ts';
 import { volumeRoots } from './volume-roots.ts';
 

@@ -2,9 +2,9 @@
 import { readlinkSync } from 'node:fs';
 import { attempt } from '../../../base/errors.ts';
 import { containerProcesses } from '../../../kubelet/cgroups/process-groups.ts';
-import { freezeCgroup, thawCgroup, waitUntilPaused } from '../../host/cgroups.ts';
-import { nodeCapabilities } from '../../host/node-capabilities.ts';
-import { allPids, isRunning, processState, readValue, signalProcess } from '../../host/proc.ts';
+import { freezeCgroup, thawCgroup, waitUntilPaused } from '../../../host/cgroups.ts';
+import { nodeCapabilities } from '../../../host/node-capabilities.ts';
+import { allPids, isRunning, processState, readValue, signalProcess } from '../../../host/proc.ts';
 
 export interface PodProcess {
   readonly pid: number;

@@ -3,8 +3,8 @@ import { readlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { attempt, ifMissing } from '../../../base/errors.ts';
 import { removeTree } from '../../../base/files/file-tree.ts';
-import { mountPoints } from '../../host/mount-points.ts';
-import { mustRun } from '../../host/run-command.ts';
+import { mountPoints } from '../../../host/mount-points.ts';
+import { mustRun } from '../../../host/run-command.ts';
 import { listPodProcesses } from './pod-processes.ts';
 
 function ipcNamespace(pid: number): string | undefined {

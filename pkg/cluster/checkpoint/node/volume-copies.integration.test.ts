@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, statSync } from 'node:
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree } from '../../../base/files/file-tree.ts';
-import * as mountTable from '../../host/mount-points.ts';
+import * as mountTable from '../../../host/mount-points.ts';
 import { VolumeCopies } from './volume-copies.ts';
 import { isVolumeDirectory } from './volume-roots.ts';
 
-jest.mock('../../host/mount-points.ts', () => ({ mountPoints: jest.fn() }));
+jest.mock('../../../host/mount-points.ts', () => ({ mountPoints: jest.fn() }));
 
 let directory: string;
 let volume: string;

@@ -3,9 +3,9 @@ import path from 'node:path';
 import { copyTree } from '../../../base/archive/copy-tree.ts';
 import { tarCreateFlags, tarEnvironment, tarExtractFlags } from '../../../base/archive/extract-tar.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
-import { inParallel } from '../../host/in-parallel.ts';
-import { mustRun } from '../../host/run-command.ts';
-import { scriptCommand } from '../../host/shell-script.ts';
+import { inParallel } from '../../../host/in-parallel.ts';
+import { mustRun } from '../../../host/run-command.ts';
+import { scriptCommand } from '../../../host/shell-script.ts';
 import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
 import { areListingsEqual, compareListings, writeListing, type VolumeDifference } from './volume-listing.ts';
 

@@ -8,7 +8,7 @@ import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { ignoreErrno } from '../../../base/errors.ts';
-import { runCommand } from '../../host/run-command.ts';
+import { runCommand } from '../../../host/run-command.ts';
 
 /** This is about 100,000 files. Larger listings are not held in memory. */
 const parsedBytesMax = 8 * 2 ** 20;

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
-import { kindVolumes } from '../../state/node-disk.ts';
+import { kindVolumes } from '../../../cluster-model/state/node-disk.ts';
 
 /** The parent directories of the default StorageClass's volumes. The second is that of a kind cluster. */
 export const volumeRoots = [claimDirectoriesRoot, kindVolumes.mountPoint];

@@ -12,7 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { errorMessage, ignoreErrno } from '../../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { type CheckpointStorage, type SavedObjects, unknownCheckpointError } from './checkpoint-storage.ts';
 import type { ObjectStore, StoreEntry } from './object-store.ts';
 

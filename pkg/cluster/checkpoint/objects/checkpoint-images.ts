@@ -1,7 +1,7 @@
 import { parseJsonObject } from '../../../base/json.ts';
 import type { ApiObject } from '../../../client/resource.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { userKinds, type ImageUser } from '../../images/retention/image-users.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { userKinds, type ImageUser } from '../../../images/retention/image-users.ts';
 import { CheckpointFiles } from './checkpoint-files.ts';
 import { EtcdEntry } from './etcd-store.ts';
 import { entriesIn, type StoreEntry } from './object-store.ts';

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { CheckpointSummary } from '../contracts.ts';
 import type { ObjectStore, StoreEntries } from './object-store.ts';
 

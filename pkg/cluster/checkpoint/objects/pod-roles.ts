@@ -1,7 +1,7 @@
 /** The kinds of pods that a rollback treats differently. */
 import type { Namespace, Pod } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
-import { isAtOrBelow } from '../../config/cluster-settings.ts';
+import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import { collections, type StoreEntries, typedObject } from './object-store.ts';
 
 const keepRunningLabel = 'coxswain.io/keep-running';

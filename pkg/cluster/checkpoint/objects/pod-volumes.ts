@@ -3,7 +3,7 @@ import { provisionedBy } from '../../../api/claim-directories.ts';
 import type { Persisted } from '../../../client/resource.ts';
 import type { PersistentVolume, Pod, Volume } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
-import { isAtOrBelow } from '../../config/cluster-settings.ts';
+import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import type { VolumeDirectory } from '../contracts.ts';
 import { isVolumeDirectory } from '../node/volume-roots.ts';
 import { collections, objectsIn, type StoreEntries } from './object-store.ts';

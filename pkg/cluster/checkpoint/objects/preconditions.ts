@@ -1,7 +1,7 @@
 import { isMirrorPod } from '../../../api/pod.ts';
 import { versionOfRecord } from '../../../apiserver/storage/data-version.ts';
 import type { Node, Pod } from '../../../generated/types/core-v1.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { cannotRollBack } from '../contracts.ts';
 import type { SavedObjects } from './checkpoint-storage.ts';
 import { collections, entriesIn, objectsIn, type StoreEntries, typedObject } from './object-store.ts';

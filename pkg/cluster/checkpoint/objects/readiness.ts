@@ -4,7 +4,7 @@ import { ipFamily } from '../../../base/ip-address.ts';
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { PodPorts } from '../contracts.ts';
 import { collections, entriesIn, objectsIn, type StoreEntries, typedObject } from './object-store.ts';
 import { podsByUid } from './plan-pods.ts';

@@ -7,8 +7,8 @@ import { PassThrough, type Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { OptionError } from '../../../base/option-error.ts';
-import { ClusterError, type ClusterErrorCode } from '../../contracts/cluster-error.ts';
-import type { ClusterNode } from '../../contracts/node.ts';
+import { ClusterError, type ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { execCommand } from './container-exec.ts';
 
 export interface AgentRequest {

@@ -8,8 +8,8 @@ import { create, list, Parser, type ReadEntry } from 'tar';
 import { Readable } from 'node:stream';
 import { freePort } from '../../../base/testing/free-ports.ts';
 import { createCa } from '../../../pki/certificates.ts';
-import { Progress } from '../../contracts/progress.ts';
-import { runCommand } from '../../host/run-command.ts';
+import { Progress } from '../../../cluster-model/contracts/progress.ts';
+import { runCommand } from '../../../host/run-command.ts';
 import { buildInContainer } from './container-build.ts';
 
 let directory = '';

@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Container, Exec } from 'dockerode';
 import { failOnBrokenPipe } from '../../../base/broken-pipe.ts';
 import { drained } from '../../../base/drained.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import type { CommandOptions, CommandResult } from '../../contracts/node.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
 
 const pollMs = 20;
 /** A command that still runs this long after its output has ended has lost its connection. */

@@ -5,9 +5,9 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { Parser, type ReadEntry } from 'tar';
-import { tarStream, type TarEntry } from '../../images/oci/tar-stream.ts';
-import { fingerprint } from '../../rootfs/fingerprint.ts';
-import type { Installation } from '../../host/package-directory.ts';
+import { tarStream, type TarEntry } from '../../../images/oci/tar-stream.ts';
+import { fingerprint } from '../../../rootfs/fingerprint.ts';
+import type { Installation } from '../../../host/package-directory.ts';
 
 export interface ContainerFile {
   /** An absolute path in the container. */

@@ -3,17 +3,17 @@ import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { targetOfImage } from '../../images/oci/blob-stores.ts';
-import { namedRow, ociArchive } from '../../images/oci/image-archives.ts';
-import type { RemovedImage } from '../../images/image-manager.ts';
-import type { ListedImage } from '../../images/list-images.ts';
-import { withStagedImages, type LoadedImage, type StageOptions } from '../../images/load-images.ts';
-import type { StoredLayer } from '../../images/oci/oci-layout.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { targetOfImage } from '../../../images/oci/blob-stores.ts';
+import { namedRow, ociArchive } from '../../../images/oci/image-archives.ts';
+import type { RemovedImage } from '../../../images/image-manager.ts';
+import type { ListedImage } from '../../../images/list-images.ts';
+import { withStagedImages, type LoadedImage, type StageOptions } from '../../../images/load-images.ts';
+import type { StoredLayer } from '../../../images/oci/oci-layout.ts';
 import { isOlderAgent, type AgentCaller } from './agent-protocol.ts';
 import type { ClusterContainer } from './cluster-container.ts';
 import { uploadFile } from './container-files.ts';
-import type { PrunedImages } from '../../images/retention/unused-images.ts';
+import type { PrunedImages } from '../../../images/retention/unused-images.ts';
 
 /** Where the agent's messages go. */
 type Caller = Pick<AgentCaller, 'print' | 'onInterrupt'>;

@@ -1,7 +1,7 @@
 import type { Container } from 'dockerode';
-import { hostnameOfNode } from '../../contracts/topology.ts';
-import type { ClusterNode, CommandOptions, CommandResult } from '../../contracts/node.ts';
-import { RemoteNode } from '../../host/remote-node.ts';
+import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
+import type { ClusterNode, CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
+import { RemoteNode } from '../../../host/remote-node.ts';
 import type { NodeAction, NodeState } from './agent-protocol.ts';
 import { attachCommand, execCommand } from './container-exec.ts';
 

@@ -6,8 +6,8 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '../../../base/log.ts';
 import { onAbort } from '../../../base/signals.ts';
-import { loopbackAddresses, loopbackRequests } from '../../forwarding/forward-loopback.ts';
-import { openPorts } from '../../forwarding/open-ports.ts';
+import { loopbackAddresses, loopbackRequests } from '../../../host-network/forwarding/forward-loopback.ts';
+import { openPorts } from '../../../host-network/forwarding/open-ports.ts';
 import { RelayClient, serveRelay } from './relay.ts';
 
 const restartMs = 1_000;

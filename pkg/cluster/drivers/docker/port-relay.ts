@@ -4,11 +4,11 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import type { PortMapping } from '../../config/port-mappings.ts';
-import { apiPort } from '../../contracts/topology.ts';
-import { relayReady } from '../../forwarding/relay-ports.ts';
-import { builtInCommand } from '../../host/built-in-kubectl.ts';
-import { sandboxFiles, sandboxOf } from '../../state/layout.ts';
+import type { PortMapping } from '../../../cluster-model/config/port-mappings.ts';
+import { apiPort } from '../../../cluster-model/contracts/topology.ts';
+import { relayReady } from '../../../host-network/forwarding/relay-ports.ts';
+import { builtInCommand } from '../../../host/built-in-kubectl.ts';
+import { sandboxFiles, sandboxOf } from '../../../cluster-model/state/layout.ts';
 import { shortHash } from './container-config.ts';
 import { followEngine, hasStatus, unlessMissing } from './engine.ts';
 

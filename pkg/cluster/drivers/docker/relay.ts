@@ -2,9 +2,9 @@ import { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { abortConnection, splice } from '../../../base/splice.ts';
-import { Flow, forwardDatagrams } from '../../forwarding/forward-datagrams.ts';
-import type { Target } from '../../forwarding/forward-plan.ts';
-import { connectFirst } from '../../forwarding/forward.ts';
+import { Flow, forwardDatagrams } from '../../../host-network/forwarding/forward-datagrams.ts';
+import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
+import { connectFirst } from '../../../host-network/forwarding/forward.ts';
 import { Multiplexer } from './multiplexer.ts';
 
 /*

@@ -1,12 +1,12 @@
 /** Clusters of releases 1.36.0 and 2.0.0 have a container for each node. They keep working, but no new ones are created. */
-import { rangesOf } from '../../config/address-ranges.ts';
-import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { legacyClusterError } from '../../contracts/driver-features.ts';
-import { isControlPlane, addressOfNode } from '../../contracts/topology.ts';
-import { listedImages } from '../../images/ctr-tables.ts';
-import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/oci/layout-index.ts';
-import type { LoadedImage } from '../../images/load-images.ts';
+import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
+import type { ClusterSettings } from '../../../cluster-model/config/cluster-settings.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { legacyClusterError } from '../../../cluster-model/contracts/driver-features.ts';
+import { isControlPlane, addressOfNode } from '../../../cluster-model/contracts/topology.ts';
+import { listedImages } from '../../../images/ctr-tables.ts';
+import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../../images/oci/layout-index.ts';
+import type { LoadedImage } from '../../../images/load-images.ts';
 import { loadIntoContainers } from './legacy-load.ts';
 import { subnetOf } from '../docker/cluster-network.ts';
 import { execCommand, isContainerRunning, killContainer, waitForBoot } from '../docker/container-exec.ts';
@@ -14,12 +14,12 @@ import { archiveOf } from '../docker/container-files.ts';
 import { ContainerNode } from '../docker/container-node.ts';
 import { engineRefusalFix, startContainer } from '../docker/engine.ts';
 import { bootSettingsFile, nodeSetup } from '../docker/node-files.ts';
-import { clusterSettingsOf, differingSettings, settingsWith } from '../../settings/cluster-spec.ts';
-import { plannedNodes } from '../../settings/resolve.ts';
+import { clusterSettingsOf, differingSettings, settingsWith } from '../../../cluster-model/settings/cluster-spec.ts';
+import { plannedNodes } from '../../../cluster-model/settings/resolve.ts';
 import { nodeLabel, type EngineObjects } from '../docker/engine-objects.ts';
-import type { NodeDriver } from '../../contracts/node.ts';
+import type { NodeDriver } from '../../../cluster-model/contracts/node.ts';
 import type { DockerDriverOptions } from '../docker/docker-driver.ts';
-import { withServer } from '../../host/admin-kubeconfig.ts';
+import { withServer } from '../../../host/admin-kubeconfig.ts';
 import { must } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/errors.ts';
 

@@ -5,11 +5,11 @@ import { FakeNode } from '../../testing/fake-node.ts';
 const image = { name: 'docker.io/library/app:1' };
 const progress = jest.fn();
 
-replaceExports('cluster/images/oci/blob-stores', { targetOfImage: () => ({ digest: 'new' }) });
-replaceExports('cluster/images/ctr-tables', { listedImages: (digest: string) => (digest === '' ? [] : [{ digest }]) });
-replaceExports('cluster/images/oci/layout-index', { imageName: () => image.name });
-replaceExports('cluster/images/oci/image-archives', { ociArchive: () => [] });
-replaceExports('cluster/images/load-images', {
+replaceExports('images/oci/blob-stores', { targetOfImage: () => ({ digest: 'new' }) });
+replaceExports('images/ctr-tables', { listedImages: (digest: string) => (digest === '' ? [] : [{ digest }]) });
+replaceExports('images/oci/layout-index', { imageName: () => image.name });
+replaceExports('images/oci/image-archives', { ociArchive: () => [] });
+replaceExports('images/load-images', {
   withStagedImages: (_sources: unknown, _options: unknown, use: (layout: object, images: object[]) => unknown) =>
     use({}, [image]),
   loadedImage: (_image: unknown, replacedOn: string[]) => ({ replacedOn }),

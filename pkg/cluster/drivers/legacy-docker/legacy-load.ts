@@ -1,14 +1,14 @@
 /** Loads images into a cluster of release 1.36.0 or 2.0.0, whose nodes are containers that share no files. */
 import { Readable } from 'node:stream';
 import { errorMessage } from '../../../base/errors.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import type { ClusterNode } from '../../contracts/node.ts';
-import { checkResult } from '../../host/run-command.ts';
-import { targetOfImage } from '../../images/oci/blob-stores.ts';
-import { listedImages } from '../../images/ctr-tables.ts';
-import { importCommand, importedNames, ociArchive } from '../../images/oci/image-archives.ts';
-import { imageName } from '../../images/oci/layout-index.ts';
-import { loadedImage, withStagedImages, type LoadedImage, type StageOptions } from '../../images/load-images.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { checkResult } from '../../../host/run-command.ts';
+import { targetOfImage } from '../../../images/oci/blob-stores.ts';
+import { listedImages } from '../../../images/ctr-tables.ts';
+import { importCommand, importedNames, ociArchive } from '../../../images/oci/image-archives.ts';
+import { imageName } from '../../../images/oci/layout-index.ts';
+import { loadedImage, withStagedImages, type LoadedImage, type StageOptions } from '../../../images/load-images.ts';
 
 type Node = Pick<ClusterNode, 'name' | 'isUp' | 'exec'>;
 

@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { unusableImages } from '../../images/ctr-tables.ts';
+import { unusableImages } from '../../../images/ctr-tables.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { encodeFstab, readCgroupLayout, systemMounts } from './mount-table.ts';
-import { persistentPaths } from '../../state/node-disk.ts';
+import { persistentPaths } from '../../../cluster-model/state/node-disk.ts';
 
 let directory = '';
 beforeEach(() => {

@@ -4,16 +4,21 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { NodeRoot } from '../../../systemd/node-root.ts';
 import { prepareServices } from '../../../systemd/units/boot.ts';
-import { serviceUnitText } from '../../config/service-unit.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
-import { gatewayOf, hostAddressOf, ipv6AddressOf, type NodeService } from '../../contracts/topology.ts';
-import { currentRootfs } from '../../host/rootfs.ts';
-import { atimeSpecEdits } from '../../host/atime-options.ts';
-import { layerStoreOnNode, provideLayerStore } from '../../images/shared-layers/layer-store.ts';
+import { serviceUnitText } from '../../../cluster-model/config/service-unit.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import {
+  gatewayOf,
+  hostAddressOf,
+  ipv6AddressOf,
+  type NodeService,
+} from '../../../cluster-model/contracts/topology.ts';
+import { currentRootfs } from '../../../host/rootfs.ts';
+import { atimeSpecEdits } from '../../../host/atime-options.ts';
+import { layerStoreOnNode, provideLayerStore } from '../../../images/shared-layers/layer-store.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
-import { delegationProblem } from '../../host/cgroup-support.ts';
-import { lastingScope } from '../../host/lingering.ts';
+import { delegationProblem } from '../../../host/cgroup-support.ts';
+import { lastingScope } from '../../../host/lingering.ts';
 import {
   canCreateCgroups,
   cgroupRoot,
@@ -21,8 +26,8 @@ import {
   removeCgroupTree,
   sweepCgroups,
   thawKilled,
-} from '../../host/cgroups.ts';
-import { requireMountSources } from '../../host/host-paths.ts';
+} from '../../../host/cgroups.ts';
+import { requireMountSources } from '../../../host/host-paths.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import {
   encodeFstab,
@@ -33,9 +38,9 @@ import {
   systemMounts,
   type CgroupLayout,
 } from './mount-table.ts';
-import { hostFailure } from '../../host/namespace-checks.ts';
-import { poll } from '../../host/poll.ts';
-import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../host/proc.ts';
+import { hostFailure } from '../../../host/namespace-checks.ts';
+import { poll } from '../../../host/poll.ts';
+import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../../host/proc.ts';
 import {
   bootProcesses,
   continueShells,
@@ -45,15 +50,15 @@ import {
   sandboxHasCgroups,
   sandboxPid,
   type SandboxPaths,
-} from '../../host/sandbox-process.ts';
-import { Toolbox } from '../../host/toolbox.ts';
-import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
+} from '../../../host/sandbox-process.ts';
+import { Toolbox } from '../../../host/toolbox.ts';
+import { isInUserNamespace, isRoot } from '../../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
-import { mountsOfNode, isAtOrBelow } from '../../config/cluster-settings.ts';
+import { mountsOfNode, isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
-import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../state/layout.ts';
-import { bootFiles, diskDirectories } from '../../state/node-disk.ts';
-import { packageDirectory } from '../../host/package-directory.ts';
+import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../../cluster-model/state/layout.ts';
+import { bootFiles, diskDirectories } from '../../../cluster-model/state/node-disk.ts';
+import { packageDirectory } from '../../../host/package-directory.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 

@@ -4,13 +4,13 @@ import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, rootUser, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { rangesOf } from '../../config/address-ranges.ts';
+import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
-import { addToSandboxCgroup, freezerOf } from '../../host/cgroups.ts';
+import { addToSandboxCgroup, freezerOf } from '../../../host/cgroups.ts';
 import { copyDisks } from './copy-disks.ts';
 import { installScripts } from './node-programs.ts';
-import { poll } from '../../host/poll.ts';
-import { sandboxCgroup, sandboxPathsOf } from '../../host/sandbox-process.ts';
+import { poll } from '../../../host/poll.ts';
+import { sandboxCgroup, sandboxPathsOf } from '../../../host/sandbox-process.ts';
 
 const repository = path.resolve(__dirname, '../../../..');
 

@@ -4,14 +4,14 @@ import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../../base/archive/extract-tar.ts';
-import { notRunningError } from '../../contracts/cluster-error.ts';
-import { freezeCgroup, freezerOf, waitUntilPaused } from '../../host/cgroups.ts';
-import { childPids, processState, signalProcess } from '../../host/proc.ts';
-import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
-import { removePath } from '../../host/removal.ts';
-import { sandboxFiles } from '../../state/layout.ts';
-import { persistentPaths } from '../../state/node-disk.ts';
+import { notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { freezeCgroup, freezerOf, waitUntilPaused } from '../../../host/cgroups.ts';
+import { childPids, processState, signalProcess } from '../../../host/proc.ts';
+import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
+import { toolboxFor } from '../../../host/toolbox.ts';
+import { removePath } from '../../../host/removal.ts';
+import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
+import { persistentPaths } from '../../../cluster-model/state/node-disk.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 

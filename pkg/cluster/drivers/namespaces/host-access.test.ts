@@ -4,7 +4,7 @@ import { runDuringTest, VirtualDependencies } from '../../../base/testing/servic
 import { replaceExports } from '../../../base/testing/simulated-host/simulated-host.ts';
 import { stub } from '../../../base/testing/stub.ts';
 import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
-import type { PortRequest } from '../../forwarding/forward-listen.ts';
+import type { PortRequest } from '../../../host-network/forwarding/forward-listen.ts';
 
 const calls: string[] = [];
 const applyFirewall = jest.fn<Promise<void>, unknown[]>();
@@ -16,19 +16,21 @@ jest.doMock('node:timers/promises', () => ({
   setTimeout: (delayMs: number, value: unknown, options: { signal: AbortSignal }) =>
     sleep(deps.clock, delayMs, options).then(() => value),
 }));
-jest.doMock('../../forwarding/forward-listen.ts', () => ({
+jest.doMock('../../../host-network/forwarding/forward-listen.ts', () => ({
   openPortsThrough: async (_command: unknown, requests: PortRequest[]) =>
     requests.map(({ protocol, candidates: [port] }) =>
       protocol === takenProtocol ? undefined : { server: { close: () => calls.push(`close ${port}`) } },
     ),
 }));
-replaceExports('cluster/forwarding/forward-loopback', {
+replaceExports('host-network/forwarding/forward-loopback', {
   forwardToLoopback: (_requests: unknown, listeners: unknown[]) => calls.push(`forward ${listeners.length} ports`),
 });
-jest.doMock('../../host/sandbox-process.ts', () => ({ sandboxPid: () => 7 }));
-jest.doMock('../../host/toolbox.ts', () => ({ toolboxFor: () => ({ nsenter: () => [] }) }));
-jest.doMock('./uplink-resolver.ts', () => ({ relayQueries: () => calls.push('relay queries') }));
-jest.doMock('./uplink-firewall.ts', () => ({
+jest.doMock('../../../host/sandbox-process.ts', () => ({ sandboxPid: () => 7 }));
+jest.doMock('../../../host/toolbox.ts', () => ({ toolboxFor: () => ({ nsenter: () => [] }) }));
+jest.doMock('../../../host-network/uplink/uplink-resolver.ts', () => ({
+  relayQueries: () => calls.push('relay queries'),
+}));
+jest.doMock('../../../host-network/uplink/uplink-firewall.ts', () => ({
   applyFirewall,
   firewallOf: () => undefined,
   firewallRules: () => rules,

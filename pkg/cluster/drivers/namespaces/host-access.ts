@@ -3,14 +3,24 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
-import { hostAddressOf } from '../../contracts/topology.ts';
-import { openPortsThrough, type HostListener, type PortRequest } from '../../forwarding/forward-listen.ts';
-import { forwardToLoopback, loopbackRequests } from '../../forwarding/forward-loopback.ts';
-import { sandboxPid } from '../../host/sandbox-process.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
-import { applyFirewall, firewallOf, firewallRules, runInSandboxNetwork, uplinkNetwork } from './uplink-firewall.ts';
-import { hostNameServers, relayQueries } from './uplink-resolver.ts';
-import type { RegistryConfig } from '../../state/formats.ts';
+import { hostAddressOf } from '../../../cluster-model/contracts/topology.ts';
+import {
+  openPortsThrough,
+  type HostListener,
+  type PortRequest,
+} from '../../../host-network/forwarding/forward-listen.ts';
+import { forwardToLoopback, loopbackRequests } from '../../../host-network/forwarding/forward-loopback.ts';
+import { sandboxPid } from '../../../host/sandbox-process.ts';
+import { toolboxFor } from '../../../host/toolbox.ts';
+import {
+  applyFirewall,
+  firewallOf,
+  firewallRules,
+  runInSandboxNetwork,
+  uplinkNetwork,
+} from '../../../host-network/uplink/uplink-firewall.ts';
+import { hostNameServers, relayQueries } from '../../../host-network/uplink/uplink-resolver.ts';
+import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
 
 const checkIntervalMs = 2_000;
 

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { removeTree } from '../../../base/files/file-tree.ts';
-import { mustRun } from '../../host/run-command.ts';
+import { mustRun } from '../../../host/run-command.ts';
 
 jest.setTimeout(600_000);
 

@@ -2,20 +2,26 @@ import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
-import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
-import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import type { Progress } from '../../contracts/progress.ts';
-import type { DriverOptions } from '../../host/driver-options.ts';
-import { finishAll } from '../../host/in-parallel.ts';
-import { outliveLogout } from '../../host/lingering.ts';
-import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
-import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
-import { claimDirectories } from '../../host/state-directory.ts';
+import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import type { HostMount, EngineHost } from '../../../cluster-model/config/cluster-settings.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { Progress } from '../../../cluster-model/contracts/progress.ts';
+import type { DriverOptions } from '../../../host/driver-options.ts';
+import { finishAll } from '../../../host/in-parallel.ts';
+import { outliveLogout } from '../../../host/lingering.ts';
+import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
+import {
+  checkRemovable,
+  removeClusterFiles,
+  removeEmpty,
+  removePath,
+  requireUnmounted,
+} from '../../../host/removal.ts';
+import { claimDirectories } from '../../../host/state-directory.ts';
 import { convertLinkedLayers } from '../../migration/linked-layers.ts';
-import { buildRootfs } from '../../rootfs/build-rootfs.ts';
-import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
-import { keepSharedCache } from '../../rootfs/shared-cache.ts';
+import { buildRootfs } from '../../../rootfs/build-rootfs.ts';
+import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../../host/rootfs.ts';
+import { keepSharedCache } from '../../../rootfs/shared-cache.ts';
 import {
   gatewayOf,
   hostAddressOf,
@@ -26,14 +32,15 @@ import {
   sharedAddressOf,
   type NodeService,
   type NodeSpec,
-} from '../../contracts/topology.ts';
-import type { CompleteSpec } from '../../settings/cluster-spec.ts';
-import { kubeadmRanges } from '../../state/kubeadm-ranges.ts';
+} from '../../../cluster-model/contracts/topology.ts';
+import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
+import { kubeadmRanges } from '../../../cluster-model/state/kubeadm-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox, type SandboxAddresses, writeStateFile } from './boot.ts';
-import { dockerCriSocket, dockerServices, installDocker } from './docker-engine.ts';
-import { requireUsableHost } from '../../host/namespace-checks.ts';
+import { dockerCriSocket } from '../../../images/node-images/node-runtime.ts';
+import { dockerServices, installDocker } from './docker-engine.ts';
+import { requireUsableHost } from '../../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts } from './host-mounts.ts';
-import { gatewayRegistryPort } from './registry-config.ts';
+import { gatewayRegistryPort } from '../../../host-network/uplink/registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
 import {
@@ -42,18 +49,18 @@ import {
   sandboxPid,
   type SandboxPaths,
   sandboxPathsOf,
-} from '../../host/sandbox-process.ts';
+} from '../../../host/sandbox-process.ts';
 import { containerd, prepareBoot, replaceService } from './services.ts';
-import { isRoot } from '../../host/user-namespace.ts';
-import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
-import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
+import { isRoot } from '../../../host/user-namespace.ts';
+import { adminFile, externalAdminFile, singleNodeService } from '../../../cluster-model/config/quick-node.ts';
+import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../../cluster-model/state/layout.ts';
 import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
 import { usesHostTools } from '../../migration/running-sandbox.ts';
-import { pathOnDisk } from '../../state/node-disk.ts';
+import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 import { hasCurrentBootScripts, installScripts, installCommands, installServiceCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
-import { updateTunnel } from '../../tunnel/tunnel.ts';
+import { updateTunnel } from '../../../host-network/tunnel/tunnel.ts';
 
 export interface NamespaceDriverOptions extends DriverOptions {
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellQuote } from '../../../base/shell/quote.ts';
 import { installed, namespacesDriver, testWith } from '../../../base/testing/host-features.ts';
-import { rangesOf } from '../../config/address-ranges.ts';
-import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
+import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
+import { linkTestRootfs } from '../../../rootfs/rootfs.fixture.ts';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { NamespaceNode } from './namespace-node.ts';
-import { sandboxPathsOf } from '../../host/sandbox-process.ts';
-import { completeSpec } from '../../settings/resolve.ts';
+import { sandboxPathsOf } from '../../../host/sandbox-process.ts';
+import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
 import { installScripts } from './node-programs.ts';
-import { sandboxFiles } from '../../state/layout.ts';
+import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));
 

@@ -3,12 +3,12 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, rootUser, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { rangesOf } from '../../config/address-ranges.ts';
+import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { enter, NamespaceNode } from './namespace-node.ts';
-import { sandboxPid, sandboxPathsOf } from '../../host/sandbox-process.ts';
-import { completeSpec } from '../../settings/resolve.ts';
+import { sandboxPid, sandboxPathsOf } from '../../../host/sandbox-process.ts';
+import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
 import { installScripts } from './node-programs.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');

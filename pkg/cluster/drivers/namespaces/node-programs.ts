@@ -5,14 +5,20 @@ import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { finishAll } from '../../host/in-parallel.ts';
-import { removePath } from '../../host/removal.ts';
-import type { SandboxPaths } from '../../host/sandbox-process.ts';
-import { linkOrCopy } from '../../images/oci/oci-layout.ts';
-import { provideNodeCommands } from '../../rootfs/bundle-files.ts';
-import { binFiles, bundleCommands, markerTool, serviceCommands, toolCommands } from '../../state/layout.ts';
-import { hasText } from '../../state/stored-file.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { finishAll } from '../../../host/in-parallel.ts';
+import { removePath } from '../../../host/removal.ts';
+import type { SandboxPaths } from '../../../host/sandbox-process.ts';
+import { linkOrCopy } from '../../../images/oci/oci-layout.ts';
+import { provideNodeCommands } from '../../../rootfs/bundle-files.ts';
+import {
+  binFiles,
+  bundleCommands,
+  markerTool,
+  serviceCommands,
+  toolCommands,
+} from '../../../cluster-model/state/layout.ts';
+import { hasText } from '../../../cluster-model/state/stored-file.ts';
 import { startScript } from './start-script.ts';
 
 /** A running shell keeps the file that it has opened. */

@@ -1,12 +1,12 @@
-import type { NodeSpec } from '../../contracts/topology.ts';
-import { ImageStore } from '../../images/node-images/image-store.ts';
-import { nodeTemplates } from '../../images/node-images/node-template.ts';
-import { isSeeded, seedImages } from '../../images/node-images/seed-images.ts';
-import { imagePlaces } from '../../images/store/cluster-images.ts';
-import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../state/layout.ts';
-import { pathOnDisk } from '../../state/node-disk.ts';
+import type { NodeSpec } from '../../../cluster-model/contracts/topology.ts';
+import { ImageStore } from '../../../images/node-images/image-store.ts';
+import { nodeTemplates } from '../../../images/node-images/node-template.ts';
+import { isSeeded, seedImages } from '../../../images/node-images/seed-images.ts';
+import { imagePlaces } from '../../../images/store/cluster-images.ts';
+import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../../cluster-model/state/layout.ts';
+import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 import { dockerImageStore, seedDocker } from './docker-engine.ts';
-import { runningRuntimes } from './image-host.ts';
+import { runningRuntimes } from '../../../host-network/uplink/image-host.ts';
 import type { SandboxConfig } from './sandbox-config.ts';
 
 /** Gives the container runtime of a stopped node its first images. Does nothing if the node has them. */

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, realpathSync } from 'node:fs';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { writeStateFile } from './boot.ts';
-import { addToSandboxCgroup } from '../../host/cgroups.ts';
-import { lastingCommand } from '../../host/lingering.ts';
-import { readValue } from '../../host/proc.ts';
-import { sandboxCgroup } from '../../host/sandbox-process.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
+import { addToSandboxCgroup } from '../../../host/cgroups.ts';
+import { lastingCommand } from '../../../host/lingering.ts';
+import { readValue } from '../../../host/proc.ts';
+import { sandboxCgroup } from '../../../host/sandbox-process.ts';
+import { toolboxFor } from '../../../host/toolbox.ts';
 import { releaseHostMounts } from './release-mounts.ts';
 import {
   applyFirewall,
@@ -14,8 +14,8 @@ import {
   runInSandboxNetwork,
   uplinkNetwork,
   type UplinkFirewall,
-} from './uplink-firewall.ts';
-import { sandboxFiles, sandboxLog } from '../../state/layout.ts';
+} from '../../../host-network/uplink/uplink-firewall.ts';
+import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
 
 const startTimeoutMs = 20_000;
 const resolverFile = '/etc/resolv.conf';

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, testWith, userNamespaces } from '../../../base/testing/host-features.ts';
-import { mustRun } from '../../host/run-command.ts';
-import { isRoot } from '../../host/user-namespace.ts';
-import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
+import { mustRun } from '../../../host/run-command.ts';
+import { isRoot } from '../../../host/user-namespace.ts';
+import { linkTestRootfs } from '../../../rootfs/rootfs.fixture.ts';
 
 const test = testWith(namespacesDriver, userNamespaces, installed('xz'), installed('setpriv'));
 

@@ -1,9 +1,9 @@
-import { rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
-import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { addressOfNode, type NodeSpec } from '../../contracts/topology.ts';
-import { clusterSettingsOf, type CompleteSpec } from '../../settings/cluster-spec.ts';
-import { quickFlags } from '../../settings/quick-flags.ts';
-import { plannedNodes } from '../../settings/resolve.ts';
+import { rangesOf, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import type { ClusterSettings } from '../../../cluster-model/config/cluster-settings.ts';
+import { addressOfNode, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
+import { clusterSettingsOf, type CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
+import { quickFlags } from '../../../cluster-model/settings/quick-flags.ts';
+import { plannedNodes } from '../../../cluster-model/settings/resolve.ts';
 
 /** The input of the namespaces driver. */
 export interface SandboxConfig extends ClusterSettings {

@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { writeStateFile } from './boot.ts';
-import { containerdConfig } from '../../config/containerd-config.ts';
-import { keepalivedConfig } from '../../config/keepalived-config.ts';
-import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
-import { serviceUnitText } from '../../config/service-unit.ts';
+import { containerdConfig } from '../../../cluster-model/config/containerd-config.ts';
+import { keepalivedConfig } from '../../../cluster-model/config/keepalived-config.ts';
+import { rootlessKubeletFlags } from '../../../cluster-model/config/rootless-kubelet.ts';
+import { serviceUnitText } from '../../../cluster-model/config/service-unit.ts';
 import { rejectHostLinks } from './host-links.ts';
-import { isControlPlane, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
-import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
+import { isControlPlane, type NodeService, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
+import { isInUserNamespace, isRoot } from '../../../host/user-namespace.ts';
 import { generatedUnitPath } from '../../../systemd/units/install.ts';
-import type { ClusterNode } from '../../contracts/node.ts';
-import { checkResult } from '../../host/run-command.ts';
+import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { checkResult } from '../../../host/run-command.ts';
 import { disableDiskEviction } from '../../migration/node-disks.ts';
-import { pathOnDisk } from '../../state/node-disk.ts';
+import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 
 export const containerd: NodeService = { name: 'containerd' };
 

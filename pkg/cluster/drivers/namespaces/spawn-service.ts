@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
-import { lastingCommand } from '../../host/lingering.ts';
-import { currentRootfs } from '../../host/rootfs.ts';
-import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
-import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
-import { isRoot } from '../../host/user-namespace.ts';
-import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../state/layout.ts';
+import { lastingCommand } from '../../../host/lingering.ts';
+import { currentRootfs } from '../../../host/rootfs.ts';
+import { sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
+import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
+import { isRoot } from '../../../host/user-namespace.ts';
+import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../../cluster-model/state/layout.ts';
 
 function spawnDetached(
   paths: SandboxPaths,

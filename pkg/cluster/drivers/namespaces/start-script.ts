@@ -1,6 +1,6 @@
 import { shellQuote } from '../../../base/shell/quote.ts';
 import { scriptsVariable } from '../../../systemd/command.ts';
-import { binFiles, serviceCommands } from '../../state/layout.ts';
+import { binFiles, serviceCommands } from '../../../cluster-model/state/layout.ts';
 
 /**
  * Returns a script that starts a command from its own bundle, if there is one. The process gets the command's name, so

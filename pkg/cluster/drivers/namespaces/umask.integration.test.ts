@@ -2,11 +2,11 @@ import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { installed, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { packageDirectory } from '../../host/package-directory.ts';
-import { mustRun } from '../../host/run-command.ts';
-import { sandboxPathsOf } from '../../host/sandbox-process.ts';
-import { Toolbox } from '../../host/toolbox.ts';
-import { pathOnDisk } from '../../state/node-disk.ts';
+import { packageDirectory } from '../../../host/package-directory.ts';
+import { mustRun } from '../../../host/run-command.ts';
+import { sandboxPathsOf } from '../../../host/sandbox-process.ts';
+import { Toolbox } from '../../../host/toolbox.ts';
+import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 import { installScripts } from './node-programs.ts';
 import { containerd, prepareBoot } from './services.ts';
 

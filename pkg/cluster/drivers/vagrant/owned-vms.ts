@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
-import { listDirectory, readValue } from '../../host/proc.ts';
-import { removePath } from '../../host/removal.ts';
-import { isCopyOf } from '../../host/state-directory.ts';
-import { stateFiles } from '../../state/layout.ts';
+import { listDirectory, readValue } from '../../../host/proc.ts';
+import { removePath } from '../../../host/removal.ts';
+import { isCopyOf } from '../../../host/state-directory.ts';
+import { stateFiles } from '../../../cluster-model/state/layout.ts';
 
 const machinesIn = (data: string): string => path.join(data, 'machines');
 

@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import type { ClusterNode, DownOptions, NodeDriver } from '../../contracts/node.ts';
-import type { DriverOptions } from '../../host/driver-options.ts';
-import { mustRun, runCommand } from '../../host/run-command.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { ClusterNode, DownOptions, NodeDriver } from '../../../cluster-model/contracts/node.ts';
+import type { DriverOptions } from '../../../host/driver-options.ts';
+import { mustRun, runCommand } from '../../../host/run-command.ts';
 import { VagrantNode } from './vagrant-node.ts';
-import { removeKubeconfig } from '../../host/removal.ts';
-import { apiPort } from '../../contracts/topology.ts';
+import { removeKubeconfig } from '../../../host/removal.ts';
+import { apiPort } from '../../../cluster-model/contracts/topology.ts';
 import { vagrantInstallFix } from './host-checks.ts';
 import { OwnedVms } from './owned-vms.ts';
-import { stateFiles, cacheOf } from '../../state/layout.ts';
-import type { CompleteSpec } from '../../settings/cluster-spec.ts';
-import { plannedNodes } from '../../settings/resolve.ts';
+import { stateFiles, cacheOf } from '../../../cluster-model/state/layout.ts';
+import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
+import { plannedNodes } from '../../../cluster-model/settings/resolve.ts';
 
 /** Returns the input of the Vagrantfile. It must define each of the `known` VMs, even if fewer are wanted now. */
 export function vagrantVariables(spec: CompleteSpec, known: readonly string[]): Readonly<Record<string, string>> {

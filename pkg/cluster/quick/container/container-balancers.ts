@@ -1,12 +1,12 @@
 /** The load balancers of a node that is a container. */
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
-import { allRanges, isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
-import { chooseNodeNetwork } from '../../config/node-network.ts';
-import { balancerPool, gatewayOf, ipv6AddressOf } from '../../contracts/topology.ts';
-import { ServiceForwarder } from '../../forwarding/forward-services.ts';
-import { openPorts } from '../../forwarding/open-ports.ts';
-import { hostRoutes } from '../../host/host-networks.ts';
+import { allRanges, isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import { chooseNodeNetwork } from '../../../cluster-model/config/node-network.ts';
+import { balancerPool, gatewayOf, ipv6AddressOf } from '../../../cluster-model/contracts/topology.ts';
+import { ServiceForwarder } from '../../../host-network/forwarding/forward-services.ts';
+import { openPorts } from '../../../host-network/forwarding/open-ports.ts';
+import { hostRoutes } from '../../../host/host-networks.ts';
 
 /** Returns addresses outside the container's networks, because the engine may give any of those to another container. */
 export function containerBalancerPool(ranges: ClusterRanges): string {

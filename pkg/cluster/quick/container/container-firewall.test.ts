@@ -1,5 +1,5 @@
-import { rangesOf } from '../../config/address-ranges.ts';
-import { metadataRanges } from '../../config/egress-rules.ts';
+import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
+import { metadataRanges } from '../../../cluster-model/config/egress-rules.ts';
 import { containerFirewallRules } from './container-firewall.ts';
 
 const uplink = { ranges: rangesOf({}), hostAddress: '172.17.0.1', reachesHostLoopback: false };

@@ -1,5 +1,5 @@
-import { rangesOverlap, type ClusterRanges } from '../../config/address-ranges.ts';
-import { egressFilterRules } from '../../config/egress-rules.ts';
+import { rangesOverlap, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import { egressFilterRules } from '../../../cluster-model/config/egress-rules.ts';
 
 export interface ContainerUplink {
   readonly ranges: ClusterRanges;

@@ -1,12 +1,12 @@
 /** Does for a container what the sandbox and the uplink process do for other nodes. */
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
-import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
-import { imageScriptsDirectory } from '../../config/node-image-paths.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { hostNames } from '../../contracts/topology.ts';
+import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import { isOfflineEnvironment } from '../../../cluster-model/config/cluster-settings.ts';
+import { imageScriptsDirectory } from '../../../cluster-model/config/node-image-paths.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { hostNames } from '../../../cluster-model/contracts/topology.ts';
 import { hostName } from '../../drivers/docker/node-container.ts';
-import { mustRun, runCommand } from '../../host/run-command.ts';
+import { mustRun, runCommand } from '../../../host/run-command.ts';
 import { containerFirewallRules, gatewayRejection, isHostInPodRange } from './container-firewall.ts';
 
 const loadModules = "run 'sudo modprobe -a nf_tables nft_compat' on the Docker host";

@@ -4,11 +4,11 @@ import { copyFile, mkdir, readdir, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { must } from '../../../base/assert.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
-import { imagePackagesDirectory, imageScriptsDirectory } from '../../config/node-image-paths.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { mustRun, runCommand } from '../../host/run-command.ts';
-import { contentStore } from '../../images/store/cluster-images.ts';
-import { pathExists } from '../../state/stored-file.ts';
+import { imagePackagesDirectory, imageScriptsDirectory } from '../../../cluster-model/config/node-image-paths.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { mustRun, runCommand } from '../../../host/run-command.ts';
+import { contentStore } from '../../../images/store/cluster-images.ts';
+import { pathExists } from '../../../cluster-model/state/stored-file.ts';
 
 const root = '/var/lib/containerd';
 const layers = 'io.containerd.snapshotter.v1.overlayfs';

@@ -1,11 +1,11 @@
 /** Makes a container of the node image a node. cluster-container.sh has prepared its mounts and cgroups. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { parseJsonObject } from '../../../base/json.ts';
-import { allRanges, type ClusterRanges } from '../../config/address-ranges.ts';
-import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { serviceDomains } from '../../images/outbound/host-proxy.ts';
-import { nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
+import { allRanges, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import { isOfflineEnvironment } from '../../../cluster-model/config/cluster-settings.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { serviceDomains } from '../../../images/outbound/host-proxy.ts';
+import { nodeImageSettingsFile } from '../../../images/store/built-in-images.ts';
 import { connectContainer } from './container-network.ts';
 import { startContainerRuntime } from './container-runtime.ts';
 

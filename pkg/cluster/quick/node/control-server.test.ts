@@ -8,7 +8,7 @@ import { until } from '../../../base/testing/until.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
 import { createIdentity } from '../../../embedded/identity.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { ControlClient } from '../control-client.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 

@@ -10,8 +10,8 @@ import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { peerCertificate } from '../../../pki/verify-peer.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { serveUntil } from '../../host/serve-until.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { serveUntil } from '../../../host/serve-until.ts';
 import type { LocalImages } from './local-images.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 

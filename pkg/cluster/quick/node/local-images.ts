@@ -7,20 +7,26 @@ import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { Runnable, ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { Alias } from '../../../snapshot/image-aliases.ts';
 import type { SavedNodeImages } from '../../../snapshot/node/node-images.ts';
-import { mustRun, runCommand } from '../../host/run-command.ts';
-import { ImageManager } from '../../images/image-manager.ts';
-import { NodeRuntime, type RuntimeAddress } from '../../images/node-images/node-runtime.ts';
-import { dockerArchive, namedRow, ociArchive } from '../../images/oci/image-archives.ts';
-import { digestName, digestOfName, imageName, layoutImages, type LayoutImage } from '../../images/oci/layout-index.ts';
-import { OciLayout } from '../../images/oci/oci-layout.ts';
-import { digestAtLoad } from '../../images/outbound/registry-digest.ts';
-import { BuildCollector } from '../../images/retention/build-collector.ts';
-import type { ImageUser } from '../../images/retention/image-users.ts';
-import { allImages, clusterBlobStores, type ImagePlaces } from '../../images/store/cluster-images.ts';
-import { imagesToSave } from '../../snapshot/node-images.ts';
-import { pathExists } from '../../state/stored-file.ts';
+import { mustRun, runCommand } from '../../../host/run-command.ts';
+import { ImageManager } from '../../../images/image-manager.ts';
+import { NodeRuntime, type RuntimeAddress } from '../../../images/node-images/node-runtime.ts';
+import { dockerArchive, namedRow, ociArchive } from '../../../images/oci/image-archives.ts';
+import {
+  digestName,
+  digestOfName,
+  imageName,
+  layoutImages,
+  type LayoutImage,
+} from '../../../images/oci/layout-index.ts';
+import { OciLayout } from '../../../images/oci/oci-layout.ts';
+import { digestAtLoad } from '../../../images/outbound/registry-digest.ts';
+import { BuildCollector } from '../../../images/retention/build-collector.ts';
+import type { ImageUser } from '../../../images/retention/image-users.ts';
+import { allImages, clusterBlobStores, type ImagePlaces } from '../../../images/store/cluster-images.ts';
+import { imagesToSave } from '../../saved/node-images.ts';
+import { pathExists } from '../../../cluster-model/state/stored-file.ts';
 import type { ImageInventory } from '../image-inventory.ts';
-import { pathOnDisk } from '../../state/node-disk.ts';
+import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 import { nodeRegistryAccess } from './node-registry.ts';
 
 /** In a container, containerd's root is a volume. Hard links to its blobs must be on that volume too. */

@@ -10,14 +10,14 @@ import { completeCluster, defaultCriSocket } from '../../../kubeadm/config/defau
 import { instanceConfiguration, kubeletConfiguration } from '../../../kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { nodeAddresses } from '../../../kubelet/host/host-info.ts';
-import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
-import { argsOf, type ComponentArg } from '../../config/component-settings.ts';
-import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
+import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import { argsOf, type ComponentArg } from '../../../cluster-model/config/component-settings.ts';
+import { rootlessKubeletFlags } from '../../../cluster-model/config/rootless-kubelet.ts';
 import { sharedKernelSettings } from '../../../kubelet/contracts/shared-kernel.ts';
-import { sharedDiskSettings } from '../../config/shared-disk.ts';
+import { sharedDiskSettings } from '../../../cluster-model/config/shared-disk.ts';
 import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
-import { nodeCapabilities } from '../../host/node-capabilities.ts';
-import { pathExists } from '../../state/stored-file.ts';
+import { nodeCapabilities } from '../../../host/node-capabilities.ts';
+import { pathExists } from '../../../cluster-model/state/stored-file.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
 

@@ -1,10 +1,10 @@
 import type { Runnable } from '../../../base/lifecycle.ts';
-import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
-import { Reachability, unreachableHubWarning } from '../../images/outbound/reachability.ts';
-import { currentDigest } from '../../images/outbound/registry-digest.ts';
-import type { RegistryAccess } from '../../images/outbound/registry-requests.ts';
-import { layoutRegistry } from '../../images/registry/layout-registry.ts';
-import type { ImagePlaces } from '../../images/store/cluster-images.ts';
+import { isOfflineEnvironment } from '../../../cluster-model/config/cluster-settings.ts';
+import { Reachability, unreachableHubWarning } from '../../../images/outbound/reachability.ts';
+import { currentDigest } from '../../../images/outbound/registry-digest.ts';
+import type { RegistryAccess } from '../../../images/outbound/registry-requests.ts';
+import { layoutRegistry } from '../../../images/registry/layout-registry.ts';
+import type { ImagePlaces } from '../../../images/store/cluster-images.ts';
 
 /** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
 const address = { host: '127.0.0.1', port: 5000 };

@@ -24,13 +24,13 @@ import { completeCluster } from '../../../kubeadm/config/defaults.ts';
 import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
-import { listUsersWith } from '../../drivers/namespaces/image-host.ts';
+import { listUsersWith } from '../../../host-network/uplink/image-host.ts';
 import { containerPortForwarder } from '../container/container-balancers.ts';
 import { createMetricsServer, ingressInstaller } from './add-ons.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, dnsReadyUrl, extraHostEntries } from './dns.ts';
-import { mountPoints } from '../../host/mount-points.ts';
+import { mountPoints } from '../../../host/mount-points.ts';
 import { LocalImages } from './local-images.ts';
 import { nodeRegistry, type NodeRegistry } from './node-registry.ts';
 import { grantNodeNetwork, nodeKubeconfig, readExistingCa, splitKubeconfig } from './node-credentials.ts';
@@ -47,8 +47,8 @@ import { saveNode } from '../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import type { ControlPlaneSettings, CoreInternals } from '../../../embedded/core.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
-import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
-import { pathExists } from '../../state/stored-file.ts';
+import { freezeCgroup, thawCgroup } from '../../../host/cgroups.ts';
+import { pathExists } from '../../../cluster-model/state/stored-file.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
   /** Whether the node is a container of the node image. */

@@ -15,8 +15,8 @@ import { MemoryObjectStore } from '../../checkpoint/objects/memory-store.ts';
 import { ObjectSession } from '../../checkpoint/objects/object-session.ts';
 import { rollBack, type RollbackOptions } from '../../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../../checkpoint/take-checkpoint.ts';
-import type { SnapshotOptions } from '../../contracts/workload-cluster.ts';
-import { checkpointPaths } from '../../state/node-disk.ts';
+import type { SnapshotOptions } from '../../../cluster-model/contracts/workload-cluster.ts';
+import { checkpointPaths } from '../../../cluster-model/state/node-disk.ts';
 
 /** The snapshot that a reset restores. */
 const initialState = 'initial';

@@ -3,7 +3,7 @@ import { replaceExports, SimulatedHost } from '../../../base/testing/simulated-h
 const host = new SimulatedHost();
 const client = { call: jest.fn(), close: jest.fn() };
 replaceExports('cluster/quick/control-client', { ControlClient: jest.fn(() => client) });
-replaceExports('cluster/host/admin-kubeconfig', { loadAdminConfig: () => ({}) });
+replaceExports('host/admin-kubeconfig', { loadAdminConfig: () => ({}) });
 
 async function stop(): Promise<readonly string[]> {
   await (await import('./stop-kubelet.ts')).stopKubelet();

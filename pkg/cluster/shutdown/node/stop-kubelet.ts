@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
-import { isRunning, readValue, signalProcess } from '../../host/proc.ts';
-import { mustRun } from '../../host/run-command.ts';
+import { loadAdminConfig } from '../../../host/admin-kubeconfig.ts';
+import { isRunning, readValue, signalProcess } from '../../../host/proc.ts';
+import { mustRun } from '../../../host/run-command.ts';
 import { ControlClient } from '../../quick/control-client.ts';
-import { adminFile, controlSocket } from '../../config/quick-node.ts';
+import { adminFile, controlSocket } from '../../../cluster-model/config/quick-node.ts';
 
 const exitMs = 5_000;
 const pollMs = 20;

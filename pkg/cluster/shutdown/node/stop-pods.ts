@@ -9,7 +9,7 @@ import { RuntimeCache } from '../../../kubelet/observed/runtime-cache.ts';
 import { runningContainers, type PodRuntimeState } from '../../../kubelet/pod/runtime-state.ts';
 import { ContainerKiller, graceSecondsOf } from '../../../kubelet/runtime/container-killer.ts';
 import { criticalPriority } from '../../../kubelet/shutdown/grace-periods.ts';
-import { isComponentImage } from '../../images/store/built-in-images.ts';
+import { isComponentImage } from '../../../images/store/built-in-images.ts';
 import { graceSecondsMax, type PodReport } from '../pod-report.ts';
 
 export interface StopPodsDeps {

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { mustRun } from '../../../../pkg/cluster/host/run-command.ts';
+import { mustRun } from '../../../../pkg/host/run-command.ts';
 
 export const repository = path.resolve(__dirname, '../../../..');
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import path from 'node:path';
-import { runCommand } from '../../../../pkg/cluster/host/run-command.ts';
+import { runCommand } from '../../../../pkg/host/run-command.ts';
 import { commandScript, repository, type Outcome } from './checkouts.ts';
 import { openRecording } from './recording.ts';
 

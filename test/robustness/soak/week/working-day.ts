@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { cacheFiles, cacheOf } from '../../../../pkg/cluster/state/layout.ts';
-import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../../pkg/cluster/testing/sample-images.ts';
+import { cacheFiles, cacheOf } from '../../../../pkg/cluster-model/state/layout.ts';
+import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../../pkg/images/testing/sample-images.ts';
 import { repository } from '../../../support/temporary-cluster.ts';
 import type { UserCluster } from '../../../support/user-cluster.ts';
 

@@ -1,0 +1,213 @@
+import { createReadStream } from 'node:fs';
+import { mkdir, readFile, rename, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
+import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
+import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
+import { TarError } from '../../base/archive/tar-header.ts';
+import { builtInCommand } from '../../host/built-in-kubectl.ts';
+import { makePrivate } from '../../host/private-state.ts';
+import { runCommand } from '../../host/run-command.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { claimDirectories } from '../../host/state-directory.ts';
+import type { Progress } from '../../cluster-model/contracts/progress.ts';
+import { adoptSavedImages } from '../../images/changes/adopt-saved-images.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file.ts';
+import { parseManifest, requireArchitecture } from '../../snapshot/manifest.ts';
+import { openSavedFile } from '../../snapshot/open-saved-file.ts';
+import { damaged, SavedFileError } from '../../snapshot/saved-file-error.ts';
+import { removeInBackground, removePath, requireUnmounted } from '../../host/removal.ts';
+import { reportFullDisk, requireSpace } from '../../cluster-model/state/disk-full.ts';
+import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import { isUsedByHost, pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
+import { pathExists } from '../../cluster-model/state/stored-file.ts';
+import { withKeptCa } from './keep-ca.ts';
+
+/** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
+function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
+  return work().catch((cause: unknown) => {
+    throw cause instanceof SavedFileError ? new ClusterError('bad-file', cause.message, cause.fix, { cause }) : cause;
+  });
+}
+
+/** Reads the manifest of a cluster snapshot. Throws unless this release can restore the file on this host. */
+export function readManifest(file: string): Promise<ClusterManifest> {
+  return withClusterErrors(async () => {
+    const { manifest } = await openSavedFile(file, 'cluster');
+    requireArchitecture(file, manifest);
+    return manifest;
+  });
+}
+
+/**
+ * Throws if a snapshot would lose data with this Kubernetes version, before any node is created. A short-lived control
+ * plane opens the file, so that the commands that manage clusters need not load the API server.
+ */
+export async function checkSavedVersion(file: string, version: KubernetesVersion, bundle: string): Promise<void> {
+  const { kubernetesVersion: saved = unrecordedVersion } = await readManifest(file);
+  if (isAtLeast(version, saved)) return;
+  const flags = [`--state=${file}`, `--kubernetes-version=${version}`, '--controllers=', '--exit-with-parent'];
+  const [program, ...args] = builtInCommand(bundle, ['control-plane', ...flags]);
+  const { code, stderr } = await runCommand(program, args, { input: '' });
+  if (code === 0) return;
+  const lines = stderr
+    .trim()
+    .split('\n')
+    .filter((line) => !line.startsWith('left out: '));
+  throw new ClusterError(
+    'bad-file',
+    `${file}: ${lines.join('\n').replace(/^error: /, '')}`,
+    `restore the file without --kubernetes-version, as Kubernetes ${saved}`,
+  );
+}
+
+/** Returns the manifest of the snapshot that a cluster was restored from, if it was. */
+export async function openedManifest(root: string): Promise<ClusterManifest | undefined> {
+  const file = path.join(sandboxFiles.saved.pathIn(root), 'manifest.json');
+  if (!pathExists(file)) return undefined;
+  return withClusterErrors(async () => parseManifest(await readFile(file, 'utf8'), file, clusterSchema));
+}
+
+/**
+ * Creates stopped nodes from a snapshot; `up` boots them. Returns false, and keeps all changes, if the cluster was
+ * already restored from that snapshot. An interrupted restore starts over.
+ */
+export async function openCluster(
+  file: string,
+  stateDirectory: string,
+  hostPort: number,
+  progress: Progress,
+): Promise<boolean> {
+  const manifest = await readManifest(file);
+  const root = sandboxOf(stateDirectory);
+  await claimDirectories(stateDirectory, 'sandbox');
+  if (sandboxFiles.nodeList.existsIn(root)) {
+    if ((await openedManifest(root))?.id === manifest.id) return false;
+    throw new ClusterError(
+      'boot-failed',
+      `there is another cluster in ${stateDirectory}`,
+      'delete it with "coxswain delete", or restore the file under another name or --state-dir',
+    );
+  }
+  // Written first, because it marks the directory as the cluster's.
+  await sandboxFiles.hostPort.write(root, hostPort);
+  makePrivate(root);
+  await progress.phase('snapshot extracted', () =>
+    withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest))),
+  );
+  return true;
+}
+
+/**
+ * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. The nodes
+ * of a cluster that was not restored from a snapshot get disks with only the CA, and the result is false.
+ */
+export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
+  const manifest = await openedManifest(root);
+  const nodes = sandboxFiles.nodes.pathIn(root);
+  const fresh = `${nodes}.new`;
+  const former = `${nodes}.former`;
+  requireUnmounted(nodes, fresh, former);
+  if (manifest !== undefined)
+    await progress.phase('initial disks extracted', () =>
+      withClusterErrors(() => unpackDisks(root, manifest, sandboxFiles.saved.pathIn(root))),
+    );
+  await halt();
+  await adoptSavedImages(imagePlaces(path.dirname(root)));
+  // Swap the directories by renaming: after an interruption, a cluster without disks would start as a new one.
+  await removePath(former);
+  const moveDisksAside = async (): Promise<void> => {
+    if (pathExists(nodes)) await rename(nodes, former);
+  };
+  if (manifest === undefined) {
+    await withKeptCa(root, moveDisksAside);
+  } else {
+    await moveDisksAside();
+    await rename(fresh, nodes);
+    await sandboxFiles.nodeList.write(root, manifest.machines);
+  }
+  // Each node has thousands of image files, so they are deleted in the background.
+  removeInBackground(former);
+  return manifest !== undefined;
+}
+
+/** Gives the nodes their disks if a reset was interrupted between its two renames. */
+export async function finishReset(root: string): Promise<void> {
+  const nodes = sandboxFiles.nodes.pathIn(root);
+  if (!pathExists(nodes) && pathExists(`${nodes}.new`) && pathExists(`${nodes}.former`))
+    await rename(`${nodes}.new`, nodes);
+}
+
+async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {
+  const saved = sandboxFiles.saved.pathIn(root);
+  const nodes = sandboxFiles.nodes.pathIn(root);
+  for (const left of [saved, nodes, `${nodes}.new`]) await removePath(left);
+  await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
+  try {
+    await mkdir(saved, { mode: 0o700 });
+    await extractClusterFile(file, saved);
+    await unpackDisks(root, manifest, file);
+    await adoptSavedImages(imagePlaces(path.dirname(root)));
+    await rename(`${nodes}.new`, nodes);
+  } catch (err) {
+    // A new cluster in this directory must not mistake this snapshot for its initial state.
+    await removePath(saved);
+    throw err;
+  }
+  // Written last, because it marks the cluster as existing.
+  await sandboxFiles.nodeList.write(root, manifest.machines);
+}
+
+/**
+ * The manifest records the disk usage at the time of the save. That can be less than the content size on a file system
+ * that compresses data or stores small files in their inodes.
+ */
+const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
+  2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
+
+/** Extracts the disks of the cluster's snapshot to `nodes.new`. `origin` is the name to use in errors. */
+async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
+  const { compression, diskBytes, machines: nodes, savedAt } = manifest;
+  const fresh = `${sandboxFiles.nodes.pathIn(root)}.new`;
+  const disks = path.join(sandboxFiles.saved.pathIn(root), 'disks');
+  await removePath(fresh);
+  await requireSpace(root, diskBytes);
+  await mkdir(fresh);
+  const bytesMax = unpackedBytesMax(diskBytes, (await stat(disks)).size);
+  const wrap = (command: readonly string[]): readonly string[] => toolboxFor(root).command(command);
+  async function* unpacked(): AsyncGenerator<Buffer> {
+    try {
+      yield* outputOf(wrap([compression, '-dc']), createReadStream(disks));
+    } catch (cause) {
+      if (isNotFound(cause))
+        throw new ClusterError(
+          'missing-program',
+          `the file is compressed with ${compression}, which is not installed`,
+          `install ${compression}`,
+        );
+      throw errorCode(cause) === undefined ? new TarError(errorMessage(cause)) : cause;
+    }
+  }
+  try {
+    await reportFullDisk(
+      root,
+      extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost, wrap }),
+    );
+    for (const { name } of nodes) {
+      const kubelet = pathOnDisk(path.join(fresh, name), '/var/lib/kubelet');
+      makeReadableDirectory(kubelet);
+      await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
+    }
+    // The disks must be complete before they get the name that nodes boot from.
+    await toolboxFor(root).sync(fresh);
+  } catch (err) {
+    await removePath(fresh);
+    throw err instanceof TarError ? damaged(origin, err.message) : err;
+  }
+}

@@ -1,0 +1,290 @@
+import { existsSync, unwatchFile, watchFile } from 'node:fs';
+import { rename, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { formatHostPorts, hostPortsAnnotation } from '../../api/published-ports.ts';
+import { sleep } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
+import { type Runnable, runServices } from '../../base/lifecycle.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import { connectClient } from '../../client/connect-client.ts';
+import { Informer, keepLabels } from '../../client/informer.ts';
+import type { ClientConfig } from '../../client/kubeconfig.ts';
+import { patchUnchanged } from '../../client/patch-unchanged.ts';
+import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
+import type { IngressClass } from '../../generated/types/networking-v1.ts';
+import type { PortMapping } from '../../cluster-model/config/port-mappings.ts';
+import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
+import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
+import type { HostListener, PortRequest } from './forward-listen.ts';
+import {
+  hostNetworkPorts,
+  planPorts,
+  idOf,
+  portsOfKindCluster,
+  portsOnNode,
+  servingOrder,
+  withMappings,
+  type PlannedPort,
+} from './forward-plan.ts';
+import { stateFiles } from '../../cluster-model/state/layout.ts';
+import { forwardTraffic } from './forward.ts';
+
+export interface ServiceForwarderOptions {
+  /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
+  readonly kubeconfig: string;
+  /** The file to which the published ports are written, for `coxswain status`. */
+  readonly stateFile: string;
+  /** The directory with the user's port mappings, which may appear, change and disappear. */
+  readonly stateDirectory?: string | undefined;
+  readonly nodes: readonly string[];
+  /** Whether the ports are opened on the only node, and not on the host. */
+  readonly isOnNode?: boolean;
+  readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+  /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
+  readonly pass?: typeof forwardTraffic;
+}
+
+interface Open {
+  plan: PlannedPort;
+  readonly listener: HostListener | undefined;
+}
+
+const lookAgainMs = 500;
+/** How soon a mapping of a port below 1024 takes effect after the user has allowed such ports. */
+const privilegedRetryMs = 2_000;
+const ingressService = 'kube-system/ingress';
+const serviceLabel = 'kubernetes.io/service-name';
+
+/** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
+function servedBy({ metadata, endpoints }: EndpointSlice): readonly string[] {
+  return (endpoints ?? []).length === 0 ? [] : [`${metadata.namespace}/${metadata.labels?.[serviceLabel]}`];
+}
+
+/** Whether the load balancer `open` would rather have the port of `other`. Its last candidate is any free port. */
+function hasBetterPort(other: Open, { plan, listener }: Open): boolean {
+  if (plan.kind !== 'LoadBalancer' || plan.protocol !== other.plan.protocol) return false;
+  const better = plan.candidates.slice(0, plan.candidates.indexOf(listener?.port ?? 0));
+  return other.listener !== undefined && better.includes(other.listener.port);
+}
+
+function isPrivilegedAndClosed({ plan, listener }: Open): boolean {
+  return plan.kind === 'Mapping' && listener === undefined && (plan.candidates[0] ?? 0) < 1024;
+}
+
+function requestOf(plan: PlannedPort): PortRequest {
+  return plan.relayPort === undefined ? plan : { protocol: plan.protocol, candidates: [plan.relayPort] };
+}
+
+/** Watches Services, and publishes their node ports and load balancers on the host, beside the user's mappings. */
+export class ServiceForwarder implements Runnable {
+  readonly name = 'forward services';
+  readonly #options: ServiceForwarderOptions;
+  readonly #deps: ClientDependencies;
+  #mappings = '[]';
+  #serving: readonly string[] = [];
+  #written = '';
+  readonly #open = new Map<string, Open>();
+  readonly #isKindCluster: boolean;
+  constructor(options: ServiceForwarderOptions, deps: ClientDependencies) {
+    this.#options = options;
+    this.#deps = deps;
+    const { stateDirectory } = options;
+    this.#isKindCluster =
+      stateDirectory !== undefined && stateFiles.record.readUnlessDamaged(stateDirectory)?.spec.kindName !== undefined;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    try {
+      while (!signal.aborted) {
+        const config = this.#config();
+        if (config === undefined) await sleep(this.#deps.clock, lookAgainMs, { signal }).catch(() => undefined);
+        else await this.#followUntilReplaced(config, signal);
+      }
+    } finally {
+      for (const { listener } of this.#open.values()) listener?.server.close();
+    }
+  }
+
+  /** After `kubeadm reset` and `kubeadm init`, the cluster has another CA, and rejects the former client. */
+  async #followUntilReplaced(config: ClientConfig, signal: AbortSignal): Promise<void> {
+    const { kubeconfig } = this.#options;
+    const stop = new AbortController();
+    const abort = (): void => stop.abort();
+    const onChange = (): void => {
+      if (!isDeepStrictEqual(this.#config()?.ca, config.ca)) abort();
+    };
+    signal.addEventListener('abort', abort);
+    watchFile(kubeconfig, { persistent: false }, onChange);
+    try {
+      await this.#follow(config, stop.signal);
+    } finally {
+      unwatchFile(kubeconfig, onChange);
+      signal.removeEventListener('abort', abort);
+    }
+  }
+
+  async #follow(config: ClientConfig, signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const client = connectClient(config, this.#deps);
+    const informer = new Informer(client, services, {}, this.#deps);
+    const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
+    const classes = new Informer(client, ingressClasses, {}, this.#deps);
+    const transform = (slice: EndpointSlice): EndpointSlice => ({
+      ...keepLabels(slice),
+      endpoints: slice.endpoints?.slice(0, 1),
+      ports: slice.ports,
+    });
+    const slices = new Informer(client, endpointSlices, { transform }, this.#deps);
+    for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
+    slices.onChange(({ object, previous }) => {
+      if (previous === undefined || servedBy(object).length !== servedBy(previous).length) queue.add('ports');
+    });
+    const { stateDirectory } = this.#options;
+    const file = stateDirectory && stateFiles.portMappings.pathIn(stateDirectory);
+    const onMappings = (): void => queue.add('ports');
+    if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
+    const sync = async (): Promise<void> => {
+      const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
+      const withEndpoints = new Set(slices.list().flatMap(servedBy));
+      const reservedPorts = hostNetworkPorts(slices.list(), this.#options.nodes);
+      await this.sync(informer.list(), classes.list(), mappings, withEndpoints, reservedPorts);
+      if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
+      const ingress = informer.get(ingressService);
+      if (ingress !== undefined && withEndpoints.has(ingressService)) await this.#annotate(client, ingress, signal);
+    };
+    const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
+    try {
+      await runServices([informer, classes, slices, follow], signal);
+    } finally {
+      if (file !== undefined) unwatchFile(file, onMappings);
+      client.close();
+    }
+  }
+
+  /** Tells the ingress controller its ports on the host. */
+  async #annotate(client: ApiClient, service: Service, signal: AbortSignal): Promise<void> {
+    const ports = new Map<number, number>();
+    for (const { plan, listener } of this.#open.values()) {
+      const isIngress = plan.service === ingressService && plan.kind === 'LoadBalancer';
+      if (isIngress && listener !== undefined) ports.set(plan.servicePort, listener.port);
+    }
+    const text = formatHostPorts(ports);
+    if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;
+    await patchUnchanged(
+      client,
+      services,
+      service,
+      { metadata: { annotations: { [hostPortsAnnotation]: text } } },
+      signal,
+    );
+  }
+
+  /** Returns undefined until kubeadm has finished, because the API server rejects the administrator until then. */
+  #config(): ClientConfig | undefined {
+    if (existsSync(path.join(path.dirname(this.#options.kubeconfig), 'tmp/kubeadm-progress.json'))) return undefined;
+    return attempt(() => loadAdminConfig(this.#options.kubeconfig));
+  }
+
+  async sync(
+    rows: readonly Service[],
+    classes: readonly IngressClass[],
+    mappings: readonly PortMapping[] = [],
+    withEndpoints: ReadonlySet<string> = new Set(),
+    reservedPorts: ReadonlySet<string> = new Set(),
+  ): Promise<void> {
+    const { nodes, isOnNode = false } = this.#options;
+    this.#serving = servingOrder(this.#serving, rows, withEndpoints);
+    const ofServices = planPorts(rows, nodes, classes, this.#serving);
+    const all = isOnNode
+      ? portsOnNode(ofServices, rows, this.#serving, reservedPorts)
+      : withMappings(ofServices, mappings, nodes);
+    const wanted = new Map(
+      (this.#isKindCluster ? portsOfKindCluster(all, rows) : all).map((port) => [idOf(port), port]),
+    );
+    // Mappings have priority, so a change reassigns all ports. Established connections stay open.
+    const isRemapped = JSON.stringify(mappings) !== this.#mappings;
+    this.#mappings = JSON.stringify(mappings);
+    const closed: Open[] = [];
+    for (const [id, open] of this.#open)
+      if (!wanted.has(id) || isRemapped || (open.plan.kind === 'Mapping' && open.listener === undefined))
+        closed.push(this.#close(open));
+    this.#reassign([...wanted.values()], closed);
+    const fresh: PlannedPort[] = [];
+    for (const [id, plan] of wanted) {
+      const open = this.#open.get(id);
+      if (open === undefined) fresh.push(plan);
+      else open.plan = plan;
+    }
+    if (fresh.length > 0) await this.#listen(fresh, closed);
+    if (fresh.length > 0 || closed.length > 0) await this.#write();
+  }
+
+  #close(open: Open): Open {
+    open.listener?.server.close();
+    this.#open.delete(idOf(open.plan));
+    return open;
+  }
+
+  /**
+   * Closes the port of each load balancer that can get a better one, because that is in `closed` or belongs to a load
+   * balancer later in `plans`. The latter is closed too. Adds them to `closed`.
+   */
+  #reassign(plans: readonly PlannedPort[], closed: Open[]): void {
+    const later = new Set([...this.#open.values()].filter(({ plan }) => plan.kind === 'LoadBalancer'));
+    for (const plan of plans) {
+      const own = this.#open.get(idOf(plan));
+      if (own !== undefined) later.delete(own);
+      const isBetter = (other: Open): boolean => hasBetterPort(other, { plan, listener: own?.listener });
+      for (const other of [...later].filter(isBetter)) {
+        later.delete(other);
+        closed.push(this.#close(other));
+      }
+      if (own !== undefined && closed.some(isBetter)) closed.push(this.#close(own));
+    }
+  }
+
+  async #listen(fresh: readonly PlannedPort[], closed: readonly Open[]): Promise<void> {
+    const reported = new Set(closed.filter(({ listener }) => listener === undefined).map(({ plan }) => idOf(plan)));
+    const { pass = forwardTraffic } = this.#options;
+    const listeners = await this.#options.open(fresh.map(requestOf));
+    for (const [index, plan] of fresh.entries()) {
+      const open: Open = { plan, listener: listeners[index] };
+      this.#open.set(idOf(plan), open);
+      if (open.listener !== undefined) pass(open.listener.server, () => open.plan.targets);
+      const { service, servicePort, protocol, candidates } = plan;
+      const fields = { service, servicePort, protocol, port: open.listener?.port };
+      if (open.listener !== undefined && [open.listener.port, 0].includes(plan.relayPort ?? candidates[0] ?? 0))
+        this.#deps.logger.info(fields, 'published port on the host');
+      else if (!reported.has(idOf(plan)))
+        this.#deps.logger.warn({ ...fields, taken: candidates[0] }, 'port is not available on the host');
+    }
+  }
+
+  async #write(): Promise<void> {
+    const all = [...this.#open.values()];
+    const rows = all.map((open): ForwardedPort => {
+      const { service, servicePort, protocol, kind, candidates, address, relayPort } = open.plan;
+      const holders = all.filter((other) => hasBetterPort(other, open));
+      return {
+        ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
+        ...(address !== undefined && { address }),
+        ...(open.listener !== undefined && {
+          port: relayPort === undefined ? open.listener.port : (candidates[0] ?? 0),
+        }),
+        ...(relayPort !== undefined && { relayPort }),
+        ...(holders.length > 0 && {
+          usedBy: Object.fromEntries(holders.map(({ plan, listener }) => [String(listener?.port), plan.service])),
+        }),
+      };
+    });
+    const text = JSON.stringify(rows);
+    if (text === this.#written) return;
+    await writeFile(`${this.#options.stateFile}.new`, text);
+    await rename(`${this.#options.stateFile}.new`, this.#options.stateFile);
+    this.#written = text;
+  }
+}

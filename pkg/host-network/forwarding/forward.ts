@@ -1,0 +1,59 @@
+import { Socket as DatagramSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Runnable } from '../../base/lifecycle.ts';
+import { abortConnection, splice } from '../../base/splice.ts';
+import { serveUntil } from '../../host/serve-until.ts';
+import { forwardDatagrams } from './forward-datagrams.ts';
+import type { Target } from './forward-plan.ts';
+
+/** A node that is off does not respond at all, so the next one is tried after this timeout. */
+const connectTimeoutMs = 1_000;
+
+/** Connects to the first target that accepts; rejects when none does. */
+export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
+  let cause: unknown = new Error('there is no target');
+  for (const [index, { host, port }] of targets.entries()) {
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      const socket = connect({ host, port, allowHalfOpen: true, noDelay: true }).on('error', () => undefined);
+      // The last target gets the operating system's timeout.
+      if (index < targets.length - 1)
+        timer = setTimeout(() => socket.destroy(new Error('timed out')), connectTimeoutMs);
+      await once(socket, 'connect');
+      return socket;
+    } catch (err) {
+      cause = err;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  throw cause;
+}
+
+/** Forwards a server's connections. `targets` is called for each connection. */
+export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
+  // Set here because the server may come from another process.
+  (server as { allowHalfOpen?: boolean }).allowHalfOpen = true;
+  server.on('connection', (client) => {
+    client.on('error', () => client.destroy());
+    client.setNoDelay(true);
+    connectFirst(targets()).then(
+      (target) => splice(client, target),
+      () => abortConnection(client),
+    );
+  });
+}
+
+/** Forwards the connections of a TCP server, or the datagrams of a UDP socket. */
+export function forwardTraffic(server: Server | DatagramSocket, targets: () => readonly Target[]): void {
+  if (server instanceof DatagramSocket) forwardDatagrams(server, targets);
+  else forwardConnections(server, targets);
+}
+
+/** Forwards TCP connections from an inherited socket in another network namespace to a target in this one. */
+export function socketForwarder(fd: number, target: Target): Runnable {
+  const server = createServer();
+  forwardConnections(server, () => [target]);
+  return { name: 'forward', run: (signal) => serveUntil(server, { fd }, signal) };
+}
