@@ -32,7 +32,7 @@ export async function nodeVersion(options: Options, warn: (text: string) => void
   const savedFile = hasState ? stateFile : options.optional('from');
   if (savedFile === undefined) return versionOfNewNode(options, warn);
   const { manifest } = await openNodeFile(savedFile);
-  return manifest.kubernetesVersion ?? unrecordedVersion;
+  return manifest.kubernetesVersion;
 }
 
 /** Lets `kubelet --version` and the node's other programs report this version. */

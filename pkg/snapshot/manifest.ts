@@ -1,27 +1,24 @@
-import { parseJsonObject } from '../base/json.ts';
-import {
-  kubernetesVersions,
-  unrecordedVersion,
-  versionRangeText,
-  type KubernetesVersion,
-} from '../base/kubernetes-version.ts';
+import { parseJsonObject, type JsonObject } from '../base/json.ts';
+import { kubernetesVersions, versionRangeText, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { listArchive, readMember, type Member } from './archive.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 
 /** The fields that the manifests of both tar formats have. */
 export interface ManifestHeader {
   readonly format: string;
+  /** The version in which the file was written. All other fields are those of the newest version. */
   readonly version: number;
-  /** Absent in files of Coxswain 1.36.0, which all have Kubernetes 1.36. */
-  readonly kubernetesVersion?: KubernetesVersion;
+  readonly kubernetesVersion: KubernetesVersion;
   /** The CPU architecture of the images, as `process.arch` names it. */
   readonly processor: string;
 }
 
 export interface ManifestSchema<T extends ManifestHeader> {
   readonly format: T['format'];
-  /** The newest version that this release reads. It also reads every earlier one. */
+  /** The version that this release writes. */
   readonly version: number;
+  /** Gives the manifest of an earlier version the fields of this one. */
+  readonly upgrade: (stored: JsonObject) => JsonObject;
   /** A validator for each field that readers rely on. */
   readonly fields: Readonly<Partial<Record<keyof T, (value: unknown) => boolean>>>;
 }
@@ -40,14 +37,16 @@ export function requireArchitecture(file: string, { processor }: ManifestHeader)
 
 /** Parses and validates a manifest. Unknown fields are kept. Throws a SavedFileError that names `file`. */
 export function parseManifest<T extends ManifestHeader>(text: string, file: string, schema: ManifestSchema<T>): T {
-  const found: Readonly<Record<string, unknown>> = parseJsonObject(text) ?? {};
-  const { format, version, kubernetesVersion = unrecordedVersion } = found;
+  const stored = parseJsonObject(text) ?? {};
+  const { format, version } = stored;
   if (format !== schema.format || !Number.isInteger(version)) throw damaged(file, 'it has no valid manifest');
   if (Number(version) > schema.version)
     throw new SavedFileError(
       `${file} was saved by a newer release: it has format version ${Number(version)}, and this release reads up to ${schema.version}`,
       'update Coxswain, or save the cluster again with this release',
     );
+  const found: Readonly<Record<string, unknown>> = schema.upgrade(stored);
+  const { kubernetesVersion } = found;
   if (!kubernetesVersions.some((supported) => supported === kubernetesVersion))
     throw new SavedFileError(
       `${file} is from Kubernetes ${String(kubernetesVersion)}, and this release runs ${versionRangeText}`,

@@ -1,25 +1,21 @@
 /** The `coxswain-node` format, which `coxswain single-node` writes: a tar archive of objects, keys, images and volumes. */
 import { buffer } from 'node:stream/consumers';
-import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
+import type { JsonObject } from '../base/json.ts';
+import { unrecordedVersion } from '../base/kubernetes-version.ts';
 import { memberStream, type Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
 export const savedFormat = 'coxswain-node';
-/** Increment this when a change makes the file unreadable for 2.0.0, the first release that reads version 2. */
+/** Increment this when the file changes its layout, and extend `upgradeManifest`. */
 export const savedVersion = 2;
-
-/** Coxswain 1.36.0 reads version 1. It would ignore `kubernetesVersion`, and lose data. */
-export function savedVersionFor(kubernetesVersion: KubernetesVersion): number {
-  return kubernetesVersion === unrecordedVersion ? 1 : savedVersion;
-}
 
 export interface SavedManifest extends ManifestHeader {
   readonly format: typeof savedFormat;
   readonly savedAt: string;
   /** The name of the node that the pods are bound to. */
   readonly node: string;
-  /** The last revision that clients may have seen. Files of early builds of 1.36.0 lack it. */
-  readonly revision?: number;
+  /** The last revision that clients may have seen. */
+  readonly revision: number;
   /** Images that the cluster had but the file omits, because every installation builds them. */
   readonly builtImages: readonly string[];
   /** Everything else that the file omits, one line each. */
@@ -36,12 +32,18 @@ export interface NodeFile {
   readonly parts: ReadonlyMap<string, Member>;
 }
 
+/** Version 1 may omit the revision, and its Kubernetes version, 1.36. */
+function upgradeManifest(stored: JsonObject): JsonObject {
+  return { kubernetesVersion: unrecordedVersion, revision: 0, ...stored };
+}
+
 const schema: ManifestSchema<SavedManifest> = {
   format: savedFormat,
   version: savedVersion,
+  upgrade: upgradeManifest,
   fields: {
     node: (value) => typeof value === 'string' && value !== '',
-    revision: (value) => value === undefined || Number.isSafeInteger(value),
+    revision: Number.isSafeInteger,
     builtImages: isStringList,
     leftOut: isStringList,
   },

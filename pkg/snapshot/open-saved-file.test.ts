@@ -18,13 +18,13 @@ const released = (name: string): string => path.join(stores, '29933703', name);
 
 const common = { version: 1, savedAt: '2026-12-24T05:00:00.000Z', processor: process.arch, builtImages: [] };
 const node = { ...common, format: 'coxswain-node', node: 'node-1', leftOut: [] };
-const machines = [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }];
+const nodes = [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }];
 const cluster = {
   ...common,
   format: 'coxswain-cluster',
   id: 'a-1',
   compression: 'gzip',
-  machines,
+  nodes,
   diskBytes: 1,
   ownImages: {},
 };
@@ -76,7 +76,7 @@ test.each<readonly [string, () => string]>([
   ['no valid "node"', () => archiveWith({ ...node, node: 1 })],
   ['no valid "quick"', () => archiveWith({ ...cluster, version: 2, quick: [1] })],
   ['no valid "compression"', () => archiveWith({ ...cluster, compression: 'rm -rf' })],
-  ['no valid "machines"', () => archiveWith({ ...cluster, machines: [{ name: '../w', ip: '' }] })],
+  ['no valid "nodes"', () => archiveWith({ ...cluster, nodes: [{ name: '../w', ip: '' }] })],
 ])('the error names the file and says: %s', async (message, fileOf) => {
   const file = fileOf();
   const failure = await openSavedFile(file, 'cluster', 'node').then(() => '', describeFailure);

@@ -61,8 +61,8 @@ function nodesOf(clusters: NamedClusters, name: string): readonly string[] {
 
 /** Throws unless the nodes of a snapshot have the names that they would get in this cluster. */
 async function requireKindSnapshot(file: string, name: string): Promise<void> {
-  const { machines } = await readManifest(file);
-  if (machines.some((node) => node.hostname !== kindHostname(name, node.name)))
+  const { nodes } = await readManifest(file);
+  if (nodes.some((node) => node.hostname !== kindHostname(name, node.name)))
     throw new OptionError(`--from: ${file} is not a snapshot of a kind cluster named "${name}"`);
 }
 

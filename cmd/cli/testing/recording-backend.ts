@@ -176,7 +176,7 @@ export class RecordingBackends {
       checkpoint: (action, name) => note('checkpoint', { action, name }),
       save: async (file) => {
         await note('save', file);
-        const manifest = { machines: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };
+        const manifest = { nodes: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };
         this.#host.files.write(file, JSON.stringify(manifest));
         return { bytes: 3 * 2 ** 20, pausedMs: 40 };
       },

@@ -2,7 +2,7 @@
 import { attempt } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { findKubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';
-import { lastRangeFlag, rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
+import { lastRangeFlag, rangesOf } from '../config/address-ranges.ts';
 import { argsOf, componentNames, type ComponentArg } from '../config/component-settings.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { specOfRanges, type ClusterSpec, type CompleteSpec } from './cluster-spec.ts';
@@ -16,12 +16,9 @@ export function quickFlags(spec: CompleteSpec): readonly string[] {
     ...spec.extraArgs.filter(({ node }) => node !== undefined),
   ];
   const ranges = rangesOf(spec);
-  // Releases before 2.1.0 can open a snapshot only if it lacks --service-cidr.
-  const rangeFlag = (name: string, use: keyof ClusterRanges): readonly string[] =>
-    ranges[use].join() === rangesOf({})[use].join() ? [] : [`--${name}=${ranges[use].join()}`];
   return [
-    ...rangeFlag('pod-network-cidr', 'pods'),
-    ...rangeFlag('service-cidr', 'services'),
+    `--pod-network-cidr=${ranges.pods.join()}`,
+    `--service-cidr=${ranges.services.join()}`,
     ...(args.length === 0 ? [] : [`--extra-args=${JSON.stringify(args)}`]),
     ...(spec.fastTimers ? ['--fast-timers'] : []),
     `--kubernetes-version=${spec.kubernetesVersion}`,

@@ -24,9 +24,9 @@ async function restore(cluster: NamespacesOptions, context: BackendContext, file
   }
   const settings = specOfRanges(cluster.driver.ranges);
   // The snapshot's pod range, which its manifest lacks, may be too small for more workers.
-  const { machines } = must(await openedManifest(sandboxOf(stateDirectory)), 'the cluster has been restored');
+  const { nodes } = must(await openedManifest(sandboxOf(stateDirectory)), 'the cluster has been restored');
   const restored = withChanges(spec, settings);
-  checkConflicts(restored, { ...restored, workers: specOfNodes(machines).workers });
+  checkConflicts(restored, { ...restored, workers: specOfNodes(nodes).workers });
   return { hasImages: false, settings };
 }
 

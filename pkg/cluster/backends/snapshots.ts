@@ -30,7 +30,6 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
     const settings = {
       createdWith: origin === undefined ? settingsWith(cluster.spec, 'isSaved') : origin.settings,
       kubernetesVersion,
-      ranges: driver.ranges,
       quick: driver.quick,
       fastTimers: cluster.spec.fastTimers,
       mounts: savedMounts(sandboxOf(stateDirectory)),

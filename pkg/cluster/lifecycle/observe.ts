@@ -1,5 +1,4 @@
 import { isFreePort } from '../../base/http/free-port.ts';
-import { unrecordedVersion } from '../../base/kubernetes-version.ts';
 import type { ClusterStatus } from '../backends/backend.ts';
 import { isFastTimersEnvironment, isOfflineEnvironment } from '../../cluster-model/config/cluster-settings.ts';
 import { freePort } from '../../host/free-port.ts';
@@ -20,9 +19,9 @@ async function observeSnapshot(
 ): Promise<Pick<ObservedState, 'saved' | 'savedSettings'>> {
   const manifest = action === 'reset' ? await openedManifest(root) : from && (await readManifest(from));
   if (!manifest) return {};
-  const { machines, quick, fastTimers, settings, kubernetesVersion = unrecordedVersion } = manifest;
+  const { nodes, quick, fastTimers, settings, kubernetesVersion } = manifest;
   const ofProcess = quick === undefined ? { quick: false, fastTimers } : specOfQuickFlags(quick, from ?? root);
-  const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(machines), ...ofProcess };
+  const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(nodes), ...ofProcess };
   return { saved, savedSettings: settings };
 }
 

@@ -42,7 +42,7 @@ jest.mock('../../host/step-runner.ts', () => {
   };
 });
 jest.mock('../saved/open-cluster.ts', () => ({
-  readManifest: () => Promise.resolve({ machines: [{ name: 'm-k8s' }] }),
+  readManifest: () => Promise.resolve({ nodes: [{ name: 'm-k8s' }] }),
   openedManifest: () => Promise.resolve(undefined),
 }));
 

@@ -35,7 +35,7 @@ async function save(diskBytes = 4096): Promise<void> {
   const manifest: ClusterManifest = {
     ...{ format: 'coxswain-cluster', version: 1, id: 'a', savedAt: '2026-12-01T00:00:00Z', processor: process.arch },
     ...{ compression: 'gzip', diskBytes, builtImages: [], ownImages: {} },
-    machines: [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }],
+    nodes: [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }],
   };
   fs.writeFileSync(path.join(folder, 'manifest.json'), JSON.stringify(manifest));
   await packCopy({ folder, manifest, pausedMs: 0 }, file, progress);

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
-import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
@@ -50,7 +50,7 @@ export function readManifest(file: string): Promise<ClusterManifest> {
  * plane opens the file, so that the commands that manage clusters need not load the API server.
  */
 export async function checkSavedVersion(file: string, version: KubernetesVersion, bundle: string): Promise<void> {
-  const { kubernetesVersion: saved = unrecordedVersion } = await readManifest(file);
+  const { kubernetesVersion: saved } = await readManifest(file);
   if (isAtLeast(version, saved)) return;
   const flags = [`--state=${file}`, `--kubernetes-version=${version}`, '--controllers=', '--exit-with-parent'];
   const [program, ...args] = builtInCommand(bundle, ['control-plane', ...flags]);
@@ -130,7 +130,7 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   } else {
     await moveDisksAside();
     await rename(fresh, nodes);
-    await sandboxFiles.nodeList.write(root, manifest.machines);
+    await sandboxFiles.nodeList.write(root, manifest.nodes);
   }
   // Each node has thousands of image files, so they are deleted in the background.
   removeInBackground(former);
@@ -161,7 +161,7 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
     throw err;
   }
   // Written last, because it marks the cluster as existing.
-  await sandboxFiles.nodeList.write(root, manifest.machines);
+  await sandboxFiles.nodeList.write(root, manifest.nodes);
 }
 
 /**
@@ -173,7 +173,7 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
 
 /** Extracts the disks of the cluster's snapshot to `nodes.new`. `origin` is the name to use in errors. */
 async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
-  const { compression, diskBytes, machines: nodes, savedAt } = manifest;
+  const { compression, diskBytes, nodes, savedAt } = manifest;
   const fresh = `${sandboxFiles.nodes.pathIn(root)}.new`;
   const disks = path.join(sandboxFiles.saved.pathIn(root), 'disks');
   await removePath(fresh);

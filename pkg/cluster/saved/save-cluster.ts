@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
@@ -10,16 +9,15 @@ import { toolboxFor } from '../../host/toolbox.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import type { Progress } from '../../cluster-model/contracts/progress.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
-import { rangesOf, type ClusterRanges } from '../../cluster-model/config/address-ranges.ts';
 import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
-import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../../cluster-model/contracts/topology.ts';
+import { isControlPlane, type NodeSpec } from '../../cluster-model/contracts/topology.ts';
 import { clusterBlobStores, imagePlaces } from '../../images/store/cluster-images.ts';
 import type { ImageUser } from '../../images/retention/image-users.ts';
 import { imageName } from '../../images/oci/layout-index.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { MountedVolumes } from './mounted-volumes.ts';
 import { imagesOf, imagesToSave, isBuiltImage } from './node-images.ts';
-import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
+import { formatVersion, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../../host/removal.ts';
 import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
 import { reportFullDisk } from '../../cluster-model/state/disk-full.ts';
@@ -38,7 +36,6 @@ export interface ClusterCopy {
 /** The settings of a running cluster that its snapshot depends on. */
 export interface SavedSettings {
   readonly kubernetesVersion: KubernetesVersion;
-  readonly ranges: ClusterRanges;
   readonly fastTimers?: boolean;
   /** The flags of a quick cluster. */
   readonly quick: readonly string[] | undefined;
@@ -66,7 +63,7 @@ export async function copyCluster(
   stateDirectory: string,
   nodes: readonly ClusterNode[],
   progress: Progress,
-  { kubernetesVersion, ranges, quick, mounts, createdWith, fastTimers = false }: SavedSettings,
+  { kubernetesVersion, quick, mounts, createdWith, fastTimers = false }: SavedSettings,
   imageUsers: readonly ImageUser[] | undefined,
 ): Promise<ClusterCopy> {
   const { root, scripts } = sandboxPathsOf(stateDirectory);
@@ -84,9 +81,7 @@ export async function copyCluster(
     ),
   );
   await volumes.install();
-  const rootfs = currentRootfs(cacheOf(stateDirectory));
-  // Nodes that release 1.36.0 booted are overlays on the host's root directory.
-  await dropHostFiles(disks, existsSync(rootfs) ? rootfs : '/');
+  await dropHostFiles(disks, currentRootfs(cacheOf(stateDirectory)));
   return progress.phase('images collected', async () => {
     // List the images after the disks are copied, so that every image that a pod used is included.
     const lists = await Promise.all(nodes.map(imagesOf));
@@ -100,19 +95,13 @@ export async function copyCluster(
     await reportFullDisk(root, stores.writeLayout(path.join(folder, 'images'), images));
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
-      version: formatVersionFor({
-        kubernetesVersion,
-        fastTimers,
-        isQuick: quick !== undefined,
-        hasKindNames: nodes.some(({ hostname }) => hostname !== undefined),
-        hasOwnAddresses: hasOwnAddresses(ranges, nodes),
-      }),
+      version: formatVersion,
       kubernetesVersion,
       id: randomUUID(),
       savedAt: new Date().toISOString(),
       processor: process.arch,
       compression: await compression(root),
-      machines: nodes.map(
+      nodes: nodes.map(
         (node): NodeSpec => ({
           name: node.name,
           ...(node.hostname !== undefined && { hostname: node.hostname }),
@@ -132,12 +121,6 @@ export async function copyCluster(
     await writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     return { folder, manifest, pausedMs };
   });
-}
-
-function hasOwnAddresses({ services }: ClusterRanges, nodes: readonly ClusterNode[]): boolean {
-  return (
-    nodes.some(({ ip }) => networkOf(ip) !== nodeNetworkCidr) || !isDeepStrictEqual(services, rangesOf({}).services)
-  );
 }
 
 async function compression(root: string): Promise<Compression> {

@@ -8,7 +8,7 @@ import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 import { exists } from '../../kubelet/contracts/directory-entries.ts';
 import type { KeyPair } from '../../pki/certificates.ts';
 import { bufferMember, type NewMember } from '../archive.ts';
-import { savedFormat, savedVersionFor, type SavedManifest, type SavedPart } from '../node-file.ts';
+import { savedFormat, savedVersion, type SavedManifest, type SavedPart } from '../node-file.ts';
 import type { SavedNodeImages } from './node-images.ts';
 import { ObjectPacker } from '../state/packed-objects.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
@@ -120,7 +120,7 @@ export async function stateMembers(
 ): Promise<readonly NewMember[]> {
   const manifest: SavedManifest = {
     format: savedFormat,
-    version: savedVersionFor(kubernetesVersion),
+    version: savedVersion,
     kubernetesVersion,
     savedAt: new Date().toISOString(),
     processor: process.arch,

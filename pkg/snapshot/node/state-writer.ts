@@ -88,7 +88,7 @@ export async function reserveRevisions(
 ): Promise<number> {
   const { file, manifest, parts } = saved;
   const revision = Math.max(
-    (manifest.revision ?? 0) + unseenRevisions,
+    manifest.revision + unseenRevisions,
     Math.floor(clock.nowMs() - epochMs) * revisionsPerMs,
   );
   if (stateFile !== file) return revision;
