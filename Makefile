@@ -184,7 +184,7 @@ test-cluster: node_modules dist/coxswain.cjs ## Run the end-to-end tests on a th
 test-dashboard: node_modules dist/coxswain.cjs ## Test the dashboard in Chromium (CHROMIUM)
 
 contract: node_modules dist/coxswain.cjs ## Test the requests and stored data of upstream components
-	@npx jest test/upstream/contract/
+	@npx jest test/integration/contract/
 
 clients: node_modules dist/coxswain.cjs ## Test kubectl, Helm and the JavaScript, Python and Java clients
 
@@ -280,7 +280,7 @@ bench-leases: node_modules dist/coxswain.cjs ## Measure the API server's CPU tim
 
 bench-stalls: node_modules dist/coxswain.cjs ## Measure the longest event-loop stalls for the worst inputs (ONLY, ETCD=1, BENCH_PODS)
 	@npx tsx test/robustness/limits/stalls.ts
-	@STALLS=1 npx jest -i test/robustness/limits/{etcd,dns,kubelet}.slow
+	@STALLS=1 npx jest -i test/slow/limits/{etcd,dns,kubelet}.test.ts
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## Measure the API server's retained memory (BENCH_SHARE, BENCH_SNAPSHOTS)

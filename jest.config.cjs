@@ -1,6 +1,7 @@
-// The Jest projects. A test file's name or directory selects its project: see test/README.md.
+// The Jest projects. A test's directory selects its project: see test/README.md.
 require('./test/support/runner/isolate.cjs').isolate();
-const { formerStages } = require('./test/support/runner/former-names.cjs');
+const path = require('node:path');
+const { stageDirectories, stageOfPath } = require('./test/support/runner/directories.cjs');
 // Otherwise each test file that bundles something leaves an esbuild process behind until the last test has run.
 process.env.ESBUILD_WORKER_THREADS = '0';
 
@@ -12,14 +13,18 @@ const swc = {
   sourceMaps: require('node:inspector').url() === undefined ? true : 'inline',
 };
 
-/** `testMatch` is relative to the repository. The timeout only ends tests that hang. */
-function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ...settings } = {}) {
+/** Returns the project of a stage. The timeout only ends tests that hang. */
+function project(displayName, { timeoutMs = 120_000, alsoRuns = [], exclude = [], ...settings } = {}) {
+  const directories = [displayName, ...alsoRuns].map((name) => `<rootDir>/${stageDirectories[name] ?? ''}`);
+  const ofOtherStages = Object.values(stageDirectories)
+    .map((directory) => `<rootDir>/${directory}/`)
+    .filter((other) => !directories.some((directory) => `${directory}/`.startsWith(other)));
   return {
     displayName,
     rootDir: __dirname,
     roots: ['<rootDir>/pkg', '<rootDir>/cmd', '<rootDir>/test', '<rootDir>/deploy', '<rootDir>/proto'],
-    testMatch: testMatch.map((pattern) => `<rootDir>/${pattern}`),
-    testPathIgnorePatterns: ['/node_modules/', ...exclude],
+    testMatch: directories.map((directory) => path.posix.join(directory, '**/*.test.ts')),
+    testPathIgnorePatterns: ['/node_modules/', ...ofOtherStages, ...exclude],
     testEnvironment: '<rootDir>/test/support/runner/environment.cjs',
     runtime: '<rootDir>/test/support/runner/runtime.cjs',
     globals: { testTimeoutMs: timeoutMs },
@@ -37,84 +42,55 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
   };
 }
 
-/** The directories under test/ that belong to a project other than `unit`. */
-const directories = {
-  structure: 'repository/structure',
-  contract: 'upstream/contract',
-  hostile: 'robustness/hostile',
-  clients: 'integration/clients',
-  examples: 'integration/examples',
-  dashboard: 'integration/dashboard',
-  containers: 'e2e/containers',
-  cri: 'e2e/cri',
-  demo: 'e2e/demo',
-  cluster: 'e2e/cluster',
-};
-const directory = (name) => `test/${directories[name]}/**/*.test.ts`;
-const suffix = (name) => `**/*.${name}.test.ts`;
-const hasSuffix = '\\.(integration|smoke|slow|e2e)\\.test\\.ts$';
-const ownProject = `<rootDir>/test/(bench|${Object.values(directories).join('|')})/`;
-const documentation = 'test/repository/docs/lint.test.ts';
-
 const parallel = [
-  project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, documentation] }),
-  project('structure', [directory('structure'), documentation], { exclude: [hasSuffix] }),
-  project('integration', [suffix('integration'), directory('contract'), directory('hostile')], {
-    exclude: ['\\.(smoke|slow|e2e)\\.test\\.ts$'],
-  }),
-  project('slow', [suffix('slow')], { timeoutMs: 600_000 }),
+  project('unit'),
+  project('structure'),
+  project('integration'),
+  project('slow', { timeoutMs: 600_000 }),
 ];
 
-const serial = [
-  project('smoke', [suffix('smoke')], { timeoutMs: 180_000 }),
-  project('demo', [directory('demo')], { timeoutMs: 900_000, exclude: [hasSuffix] }),
-  project('e2e', [suffix('e2e')], { timeoutMs: 300_000 }),
-  project('clients', [directory('clients')], {
-    timeoutMs: 180_000,
-    exclude: [hasSuffix],
-    globalSetup: '<rootDir>/test/integration/clients/fetch-clients.cjs',
-  }),
-  project('examples', [directory('examples')], { timeoutMs: 600_000, exclude: [hasSuffix] }),
-  project('dashboard', [directory('dashboard')], { exclude: [hasSuffix] }),
-  // test/e2e/containers/run.sh provides Docker. The walks need a node on loopback.
-  project('containers', [directory('containers'), directory('clients')], {
+/** These run the kubectl on the PATH. */
+const withKubectl = [
+  ...['e2e', 'builds', 'rollback', 'stored'].map((name) => project(name, { timeoutMs: 300_000 })),
+  project('cluster', {
     timeoutMs: 300_000,
-    exclude: [hasSuffix, '<rootDir>/test/integration/clients/walks/'],
-  }),
-  // test/e2e/cri/run.sh provides the node.
-  project('cri', [directory('cri')], { timeoutMs: 90_000, exclude: [hasSuffix] }),
-  project('cluster', [directory('cluster')], {
-    timeoutMs: 300_000,
-    exclude: [hasSuffix],
     globalSetup: '<rootDir>/test/e2e/cluster/set-up.ts',
     globalTeardown: '<rootDir>/test/e2e/cluster/tear-down.ts',
   }),
 ];
 
+const serial = [
+  ...withKubectl,
+  ...['readme', 'smoke', 'versions'].map((name) => project(name, { timeoutMs: 180_000 })),
+  ...['demo', 'docker-runtime'].map((name) => project(name, { timeoutMs: 900_000 })),
+  project('clients', { timeoutMs: 180_000, globalSetup: '<rootDir>/test/integration/clients/fetch-clients.cjs' }),
+  project('examples', { timeoutMs: 600_000 }),
+  project('dashboard'),
+  // test/e2e/containers/run.sh provides Docker. The walks need a node on loopback.
+  project('containers', {
+    timeoutMs: 300_000,
+    alsoRuns: ['clients'],
+    exclude: ['<rootDir>/test/integration/clients/walks/'],
+  }),
+  // test/e2e/cri/run.sh provides the node.
+  project('cri', { timeoutMs: 90_000 }),
+];
+
 const args = process.argv.slice(2);
 /** The values of --selectProjects, which takes all arguments up to the next flag. */
 const selected = /--selectProjects[= ](.*?)(?: -|$)/.exec(args.join(' '))?.[1].split(' ') ?? [];
-const selectedAs = (name) => selected.find((given) => (formerStages.get(given) ?? given) === name);
 
 // A serial project starts clusters, browsers or installers. It runs only if an argument names it or one of its files.
-const named = serial.filter(({ displayName: name }) => {
-  const inDirectory = name in directories ? `|test/${directories[name]}($|/)` : '';
-  const pattern = new RegExp(`\\.${name}\\.test${inDirectory}`);
-  // On their own, these names are path patterns for the packages and files of the same name.
-  const isNamed = args.includes(name) && !['cluster', 'dashboard', 'demo'].includes(name);
-  return isNamed || selectedAs(name) !== undefined || args.some((arg) => pattern.test(arg));
-});
+const namedStages = new Set([...selected, ...args.map(stageOfPath)]);
+const named = serial.filter(({ displayName }) => namedStages.has(displayName));
 
-// These run the kubectl on the PATH. Debian 12 has version 1.20, so the pinned one of "make deps" comes first.
-if (named.some(({ displayName }) => displayName === 'cluster' || displayName === 'e2e')) {
+// Debian 12 has kubectl 1.20, so the pinned one of "make deps" comes first.
+if (named.some((each) => withKubectl.includes(each))) {
   process.env.PATH = `${__dirname}/.cache/clients:${process.env.PATH}`;
 }
 
 module.exports = {
-  projects: [...parallel, ...named].map((each) => ({
-    ...each,
-    displayName: selectedAs(each.displayName) ?? each.displayName,
-  })),
+  projects: [...parallel, ...named],
   // Jest's default leaves one core idle, which is half of a small CI runner.
   maxWorkers: named.length > 0 ? 1 : Math.min(require('node:os').availableParallelism(), 8),
   // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.

@@ -19,6 +19,9 @@ jobs:
       matrix:
         include:
           - { stage: cluster, micromamba: true }
+          - { stage: rollback, go: true, micromamba: true }
+          - { stage: builds, go: true, micromamba: true }
+          - { stage: stored, go: true, micromamba: true }
           - { stage: e2e, go: true, micromamba: true }
           - { stage: slow, go: true, micromamba: true }
           - { stage: full-sweeps }

@@ -8,7 +8,7 @@ jest.setTimeout(240_000);
 
 const check = { exec: { command: ['check'] }, periodSeconds: 1, failureThreshold: 1 };
 
-// stuck-pods.slow.test.ts holds a pod in each error state for an hour.
+// test/slow/kubelet/stuck-pods.test.ts holds a pod in each error state for an hour.
 describe('a pod that is stuck', () => {
   let rig: KubeletRig;
   beforeEach(async () => {

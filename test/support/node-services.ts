@@ -1,4 +1,4 @@
-// The commands of pkg/systemd without the rest of Coxswain. deploy/node/tools.integration.test.ts bundles this file.
+// The commands of pkg/systemd without the rest of Coxswain. test/integration/deploy/tools.test.ts bundles this file.
 //
 //   systemctl ARG... | journalctl ARG... | boot-services [NAME TEXT]...
 import { execFileSync } from 'node:child_process';

@@ -8,7 +8,7 @@ import { SystemdCgroups } from './systemd-cgroups.ts';
 import { SystemdUnits } from './systemd-units.ts';
 
 /**
- * Runs in the sandbox of `systemd-cgroups.integration.test.ts`. Creates, updates and removes a pod cgroup, and logs
+ * Runs in the sandbox of `systemd-cgroups.test.ts`. Creates, updates and removes a pod cgroup, and logs
  * what systemd reports.
  */
 const log = process.argv[2] as string;

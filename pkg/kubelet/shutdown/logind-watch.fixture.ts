@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { SystemClock } from '../../base/clock.ts';
 import { LogindWatch } from './logind-watch.ts';
 
-/** Runs in the sandbox of `logind-watch.integration.test.ts`. Powers it off twice and logs the order of events. */
+/** Runs in the sandbox of `logind-watch.test.ts`. Powers it off twice and logs the order of events. */
 const log = process.argv[2] as string;
 const write = (line: string): void => appendFileSync(log, `${line}\n`);
 const manager = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager'];

@@ -8,15 +8,14 @@ import type { CommandResult } from '../../../pkg/cluster-model/contracts/node.ts
 import { runCommand } from '../../../pkg/host/run-command.ts';
 import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
 import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
-import { variable } from '../../support/runner/former-names.cjs';
 import { until } from '../../../pkg/base/testing/until.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
 /** The soak test, the startup benchmark and the stage cluster-sample set TEST_CLUSTER_DIR to use another cluster. */
-export const stateDirectory = variable('TEST_CLUSTER_DIR') ?? path.join(repository, '.coxswain');
+export const stateDirectory = process.env['TEST_CLUSTER_DIR'] || path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 
-const requested = { driver: 'namespaces', apiPort: Number(variable('TEST_CLUSTER_PORT') ?? 6443) } as const;
+const requested = { driver: 'namespaces', apiPort: Number(process.env['TEST_CLUSTER_PORT'] || 6443) } as const;
 
 export const driver = new NamespaceDriver({
   stateDirectory,

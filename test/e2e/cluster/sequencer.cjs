@@ -1,5 +1,4 @@
 const { readFileSync } = require('node:fs');
-const { variable } = require('../../support/runner/former-names.cjs');
 const { default: Sequencer } = require('@jest/test-sequencer');
 
 const uses = ['new', 'shared', 'destructive', 'custom', undefined];
@@ -9,6 +8,6 @@ const rank = ({ path }) => uses.indexOf(/^useCluster\('(\w+)'\)/m.exec(readFileS
 module.exports = class ByClusterUse extends Sequencer {
   sort(tests) {
     const sorted = [...tests].sort((a, b) => rank(a) - rank(b) || (a.path < b.path ? -1 : 1));
-    return variable('CLUSTER_TEST_ORDER') === 'reverse' ? sorted.reverse() : sorted;
+    return process.env['CLUSTER_TEST_ORDER'] === 'reverse' ? sorted.reverse() : sorted;
   }
 };

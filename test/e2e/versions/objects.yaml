@@ -1,4 +1,4 @@
-# The objects of node.smoke.test.ts. They are created together, so that their pods start concurrently.
+# The objects of node.test.ts. They are created together, so that their pods start concurrently.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: web}

@@ -1,7 +1,7 @@
 import { readYaml } from '../../../pkg/api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import type { Reply, WireClient } from '../../upstream/contract/wire-client.ts';
+import type { Reply, WireClient } from '../../integration/contract/wire-client.ts';
 
 export const core = '/api/v1/namespaces/default';
 

@@ -1,5 +1,5 @@
 // Frequent causes of broken workloads, and healthy workloads that resemble them. record.ts runs each case in a
-// namespace of the same name on a real cluster, and pkg/diagnosis/recorded-cases.test.ts checks the recorded objects.
+// namespace of the same name on a real cluster, and test/integration/diagnosis/recorded-cases.test.ts checks the recorded objects.
 import {
   claim,
   daemonSet,

@@ -3,19 +3,19 @@ interface Untested {
   readonly reason: string;
 }
 
-const clusters = 'test/repository/docs/clusters.e2e.test.ts';
-const etcd = 'test/repository/docs/etcd.integration.test.ts';
+const clusters = 'test/e2e/docs/clusters.test.ts';
+const etcd = 'test/integration/docs/etcd.test.ts';
 const embedded = 'test/repository/docs/embedded.test.ts';
-const guides = 'test/repository/docs/guide.e2e.test.ts';
+const guides = 'test/e2e/docs/guide.test.ts';
 const running = 'test/e2e/cluster/documentation.test.ts';
 const dashboard = 'test/integration/dashboard/command.test.ts';
 const installed = 'test/integration/examples/installed.test.ts';
-const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
-const images = 'test/e2e/registries/own-images.e2e.test.ts';
-const kind = 'test/repository/docs/kind.e2e.test.ts';
+const controlPlane = 'test/integration/commands/control-plane-examples.test.ts';
+const images = 'test/e2e/registries/own-images.test.ts';
+const kind = 'test/e2e/docs/kind.test.ts';
 const recipes = 'test/e2e/containers/recipes.test.ts';
-const smoke = 'test/e2e/smoke/cluster.smoke.test.ts';
-const operators = 'test/repository/docs/check-operator.slow.test.ts';
+const smoke = 'test/e2e/smoke/cluster.test.ts';
+const operators = 'test/slow/docs/check-operator.test.ts';
 
 /**
  * Maps each Markdown file to the test that follows all of its steps, or maps a marker in each of its code blocks to the
@@ -29,10 +29,10 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'coxswain create dev': clusters,
     'coxswain image build': smoke,
     '--install-links': installed,
-    startCluster: 'test/e2e/smoke/readme.smoke.test.ts',
+    startCluster: 'test/e2e/readme/readme.test.ts',
   },
   'docs/checkpoints.md': { 'coxswain checkpoint': smoke },
-  'docs/node-services.md': { 'systemctl daemon-reload': 'deploy/node/tools.integration.test.ts' },
+  'docs/node-services.md': { 'systemctl daemon-reload': 'test/integration/deploy/tools.test.ts' },
   'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
   'docs/development/releasing.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },
   'docs/docker.md': {
@@ -46,7 +46,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   },
   'docs/images.md': {
     'coxswain image build': smoke,
-    'coxswain docker-env': 'test/e2e/builds/docker-env.e2e.test.ts',
+    'coxswain docker-env': 'test/e2e/builds/docker-env.test.ts',
     'coxswain load app:1': images,
     'coxswain image list': images,
     'docker push': images,
@@ -62,8 +62,8 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'FROM busybox': smoke,
     'kind: Deployment': smoke,
     'temporary: true': smoke,
-    'autouse=True': 'test/e2e/temporary-clusters.e2e.test.ts',
-    'go test': { reason: 'needs Go; envtest.integration.test.ts repeats the steps of the envtest library' },
+    'autouse=True': 'test/e2e/temporary-clusters.test.ts',
+    'go test': { reason: 'needs Go; envtest-assets.test.ts repeats the steps of the envtest library' },
     'controlPlane.reset()': installed,
     "containers: 'simulated'": embedded,
     VirtualClock: embedded,
@@ -76,7 +76,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'coxswain save ci': clusters,
   },
   'docs/dashboard.md': { 'make dashboard': dashboard, 'make playground': dashboard },
-  'docs/what-if.md': { 'coxswain what-if drain w1-k8s': 'cmd/what-if/main.integration.test.ts' },
+  'docs/what-if.md': { 'coxswain what-if drain w1-k8s': 'test/integration/commands/what-if.test.ts' },
   'docs/check-operator.md': {
     '--upgrade-from': operators,
     'helm template': operators,
@@ -101,8 +101,8 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/reference/library.md': { startCluster: running, withSavedCluster: 'test/e2e/containers/saved.test.ts' },
   'docs/reference/networking.md': { 'set image': { reason: 'needs the CoreDNS image' } },
   'docs/development/tour.md': {
-    'node --inspect': 'test/repository/docs/tour.slow.test.ts',
-    'curl -k': 'test/repository/docs/tour.slow.test.ts',
+    'node --inspect': 'test/slow/docs/tour.test.ts',
+    'curl -k': 'test/slow/docs/tour.test.ts',
   },
   'docs/development/admission-check.md': guides,
   'docs/development/controller.md': guides,

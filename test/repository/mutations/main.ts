@@ -38,10 +38,10 @@ function isSource(file: string): boolean {
 }
 
 function isSelectedTest(file: string): boolean {
-  if (!file.endsWith('.test.ts') || /\.(smoke|slow|e2e)\.test\.ts$|^test\/e2e\//.test(file)) return false;
+  if (!file.endsWith('.test.ts') || /^test\/(e2e|slow)\//.test(file)) return false;
   if (values.tests !== undefined) return new RegExp(values.tests).test(file);
   // Most integration tests start the bundle, which is not mutated, or need root or downloads.
-  return inDirectories.test(file) && !file.includes('.integration.');
+  return inDirectories.test(file);
 }
 
 function byFile(mutations: readonly Mutation[]): ReadonlyMap<string, readonly Mutation[]> {

@@ -1,4 +1,4 @@
-# The software of test/e2e/restart-pods.e2e.test.ts.
+# The software of test/e2e/rollback/restart-pods.test.ts.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: data}

@@ -3,11 +3,11 @@
  * systemd, both versions of cgroups, a kernel with IP sets, or Tilt and ko. Any other skip is then a failure.
  */
 const needsHostFeature: readonly string[] = [
-  'pkg/host/cgroups.integration.test.ts',
-  'pkg/kubelet/cgroups/systemd-cgroups.integration.test.ts',
-  'pkg/kubelet/shutdown/logind-watch.integration.test.ts',
-  'pkg/proxy/ipvs/ipvs.integration.test.ts',
-  'test/e2e/builds/docker-env.e2e.test.ts',
+  'test/integration/host/cgroups.test.ts',
+  'test/integration/kubelet/systemd-cgroups.test.ts',
+  'test/integration/kubelet/logind-watch.test.ts',
+  'test/integration/proxy/ipvs.test.ts',
+  'test/e2e/builds/docker-env.test.ts',
 ];
 
 /** The stage "containers" repeats the tests of "clients" against a server in a container, except for these. */

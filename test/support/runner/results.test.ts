@@ -42,7 +42,7 @@ test('a skipped test fails a stage that forbids skips, and the summary names its
 test.each([
   ['a stage that is left out', result(skippedCode), 1],
   ['a skipped test', result(0, file('a', 'passed', 'pending')), 1],
-  ['an expected skip', result(0, file('pkg/proxy/ipvs/ipvs.integration.test.ts', 'passed', 'pending')), 0],
+  ['an expected skip', result(0, file('test/integration/proxy/ipvs.test.ts', 'passed', 'pending')), 0],
 ])('a strict run counts the failures of %s', (_, run, failed) => {
   expect(totalOf([{ ...run, stage: { name: 'stage', forbidsSkips: true } }]).failed).toBe(failed);
 });

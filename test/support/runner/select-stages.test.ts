@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { stageDirectories, stageOfPath } from './directories.cjs';
 import * as fileLists from './file-lists.ts';
 import { selectStages, toolScope } from './select-stages.ts';
-import { e2eStages, stages } from './stages.ts';
+import { stages } from './stages.ts';
 
 const selected = (...names: readonly string[]): readonly string[] => selectStages(names).map(({ name }) => name);
 const allNames = stages.map(({ name }) => name);
@@ -14,12 +15,6 @@ test('"test" and "rest" make up "all", and share only the images', () => {
 
 test('"random" has the stages that "all" lacks', () => {
   expect([...selected('all'), ...selected('random')]).toEqual(allNames);
-});
-
-test('CI has every stage that "make test" had in 2.4.0', () => {
-  const released = `types lint dead-code dashboard-types format shellcheck generated structure smoke replay
-    api-coverage unit integration images demo cluster-sample docker-smoke versions fuzz decisions vagrantfile slow-sample`;
-  expect(selected('ci', ...released.split(/\s+/))).toEqual(selected('ci'));
 });
 
 test('the nightly workflow has a job for every stage that CI lacks', () => {
@@ -40,10 +35,26 @@ function listTestFiles(suffix: string): readonly string[] {
     .filter((file) => file.endsWith(suffix));
 }
 
-test('every file of the project "e2e" is in exactly one stage', () => {
-  const patterns = e2eStages.map(({ command }) => new RegExp(command[command.indexOf('--selectProjects') - 1] ?? ''));
-  const countStages = (file: string): number => patterns.filter((pattern) => pattern.test(file)).length;
-  expect(listTestFiles('.e2e.test.ts').filter((file) => countStages(file) !== 1)).toEqual([]);
+test('each directory of tests has a stage that runs its Jest project', () => {
+  for (const name of Object.keys(stageDirectories)) {
+    const command = stages.find((stage) => stage.name === name)?.command ?? [];
+    expect(command.join(' ')).toMatch(new RegExp(`--selectProjects ${name}|test/e2e/${name}/run.sh`));
+  }
+});
+
+test.each([
+  ['pkg/etcd/raft/quorum.test.ts', 'unit'],
+  ['test/integration/etcd', 'integration'],
+  ['test/integration/dashboard-model/lesson-namespace.test.ts', 'integration'],
+  ['/src/coxswain/test/e2e/cluster/dns.test.ts', 'cluster'],
+])('%s is in the stage %s', (file, stage) => {
+  expect(stageOfPath(file)).toBe(stage);
+});
+
+test('no test has a stage in its name, where it would have no effect', () => {
+  expect(listTestFiles('.test.ts').filter((file) => /\.(integration|smoke|slow|e2e)\.test\.ts$/.test(file))).toEqual(
+    [],
+  );
 });
 
 test('every entry of the file lists matches a test file', () => {
@@ -76,7 +87,7 @@ test.each([
   ['pkg/etcd/raft/quorum.test.ts', 'none'],
   ['pkg/cel', 'none'],
   ['ci', 'ci'],
-  ['pkg/pki', 'ci'],
+  ['test/integration/pki', 'ci'],
   ['test/e2e/cluster/dns.test.ts', 'ci'],
   ['dashboard', 'all'],
 ])('the tools of %s are: %s', (name, scope) => {

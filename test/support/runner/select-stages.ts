@@ -1,20 +1,16 @@
 /** Turns the names on the command line into stages. */
-import { readdirSync, statSync } from 'node:fs';
-import { formerStages } from './former-names.cjs';
+import { stageOfPath } from './directories.cjs';
 import { inJest, type Stage } from './stage.ts';
-import { ciStages, e2eStages, longStages, randomStages, stages, staticChecks, testStages } from './stages.ts';
+import { ciStages, longStages, randomStages, stages, staticChecks, testStages } from './stages.ts';
 
 export class UnknownStageError extends Error {}
 
 const stageNames = (...lists: readonly (readonly Stage[])[]): readonly string[] => lists.flat().map(({ name }) => name);
 const isPath = (name: string): boolean => name.includes('/');
 
-const unitTests = ['quick-unit', 'long-unit'];
 const groups = new Map<string, readonly string[]>([
   ['static', staticChecks],
-  ['unit', unitTests],
-  ['e2e', stageNames(e2eStages)],
-  ['verify', [...staticChecks, ...unitTests]],
+  ['verify', [...staticChecks, 'unit']],
   ['test', stageNames(testStages)],
   ['ci', stageNames(testStages, ciStages)],
   ['rest', stageNames(ciStages, longStages)],
@@ -23,15 +19,15 @@ const groups = new Map<string, readonly string[]>([
 ]);
 
 function expandGroups(names: readonly string[]): readonly string[] {
-  return names.flatMap((name) => groups.get(name) ?? formerStages.get(name) ?? name);
+  return names.flatMap((name) => groups.get(name) ?? name);
 }
 
 /** Files of a stage with a wrapper script run through that script, which provides Docker or a node. */
 function fileStages(paths: readonly string[]): readonly Stage[] {
   const wrapped = stages.filter(({ name }) => name === 'containers' || name === 'cri');
-  const pathsIn = ({ name }: Stage): string[] => paths.filter((file) => file.includes(`test/e2e/${name}/`));
+  const pathsIn = ({ name }: Stage): string[] => paths.filter((file) => stageOfPath(file) === name);
   const plain = paths.filter((file) => !wrapped.some((stage) => pathsIn(stage).includes(file)));
-  const preparedBy = plain.some((file) => file.includes('.smoke.test')) ? ['images'] : [];
+  const preparedBy = plain.some((file) => ['smoke', 'versions'].includes(stageOfPath(file))) ? ['images'] : [];
   return [
     ...(plain.length > 0 ? [{ name: 'files', ...inJest(...plain), needs: [], preparedBy }] : []),
     ...wrapped
@@ -56,19 +52,12 @@ export function selectStages(requested: readonly string[]): readonly Stage[] {
   return [...stages.filter((stage) => named.includes(stage) || preparations.includes(stage.name)), ...forFiles];
 }
 
-/** Whether a path is a unit test, or a directory without tests of another tier. */
-function hasOnlyUnitTests(file: string): boolean {
-  const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
-  const files = isDirectory ? readdirSync(file, { recursive: true, encoding: 'utf8' }) : [];
-  const otherTier = /\.(integration|smoke|slow|e2e)\.test|test\/(e2e|integration|upstream\/contract)/;
-  return ![file, ...files].some((name) => otherTier.test(name));
-}
-
 /** Returns which system packages and downloaded tools the selected tests use: none, those of CI, or all. */
 export function toolScope(requested: readonly string[]): 'none' | 'ci' | 'all' {
   const selected = stageNames(selectStages(requested));
   if (stageNames(longStages).some((name) => selected.includes(name))) return 'all';
   const withoutTools = expandGroups(['test', 'verify']).filter((name) => name !== 'shellcheck');
-  const usesTools = (name: string): boolean => (isPath(name) ? !hasOnlyUnitTests(name) : !withoutTools.includes(name));
+  const usesTools = (name: string): boolean =>
+    isPath(name) ? stageOfPath(name) !== 'unit' : !withoutTools.includes(name);
   return expandGroups(requested).some(usesTools) ? 'ci' : 'none';
 }

@@ -24,7 +24,7 @@ jest.mock('node:child_process', () => {
   return { ...actual, spawnSync };
 });
 
-const onCluster = 'cluster-sample cluster e2e-rollback e2e-shop e2e-images e2e-storage e2e-other';
+const onCluster = 'cluster-sample cluster rollback builds stored e2e';
 const asRoot = `${onCluster} docker-smoke docker-runtime containers cri upgrade macos hosts`;
 const stagesByProgram: Readonly<Record<string, string>> = {
   'namespaces-driver': `${asRoot} readme images demo smoke versions`,

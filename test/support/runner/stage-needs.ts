@@ -4,13 +4,12 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { linux, rootNamespaces, rootUser, unmetNeeds } from '../../../pkg/base/testing/host-features.ts';
 import type { HostCheck } from '../../../pkg/host/host-check.ts';
-import { variable } from './former-names.cjs';
 
 /** Returns why the need is not met, or undefined if it is. */
 type Probe = () => string | undefined;
 
 const defaultNode24 = '.cache/clients/node-24/bin/node';
-export const node24Program = variable('NODE24_BIN') ?? path.resolve(defaultNode24);
+export const node24Program = process.env['NODE24_BIN'] || path.resolve(defaultNode24);
 
 const builtCommand = [process.execPath, 'dist/coxswain/start.cjs'];
 
@@ -26,7 +25,7 @@ function working(description: string, program: string, ...args: readonly string[
 function anyProgram(description: string, programs: readonly string[], variableName?: string): Probe {
   const isInstalled = (program: string): boolean => succeeds('/bin/sh', '-c', 'command -v "$0"', program);
   return () => {
-    const named = variableName === undefined ? undefined : variable(variableName);
+    const named = variableName === undefined ? undefined : process.env[variableName] || undefined;
     return (named === undefined ? programs : [named]).some(isInstalled) ? undefined : `needs ${description}`;
   };
 }

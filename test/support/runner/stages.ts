@@ -1,23 +1,11 @@
 /** The stages of each Make target, in the order in which they start. */
 import path from 'node:path';
-import {
-  basicIntegrationFiles,
-  clusterSample,
-  e2eImageFiles,
-  e2eRollbackFiles,
-  e2eShopFiles,
-  e2eStorageFiles,
-  longUnitFiles,
-  node24Files,
-  slowSample,
-} from './file-lists.ts';
+import { basicIntegrationFiles, clusterSample, node24Files } from './file-lists.ts';
 import { node24Program, type Need } from './stage-needs.ts';
 import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
 import type { Command, Stage } from './stage.ts';
 
 const tsc = (project: string): Command => node('node_modules/@typescript/native/bin/tsc', '-p', project);
-/** Returns a pattern for the paths that match none of these. */
-const except = (patterns: readonly string[]): string => `^(?!.*(${patterns.join('|')}))`;
 
 function check(name: string, command: Command, needs: readonly Need[] = []): Stage {
   return { name, command, needs, sharing: 'core' };
@@ -34,28 +22,16 @@ function rerun(name: string, text: string, env: NodeJS.ProcessEnv): Stage {
 }
 
 const clusterTools: readonly Need[] = ['kubectl', 'ps', 'ip', 'ss', 'curl', 'openssl', 'root', 'nodes'];
-const readmeSuite = 'test/e2e/smoke/readme';
-const versionTests = 'test/e2e/versions/';
-const dockerRuntime = 'test/e2e/demo/docker-runtime';
 
-function e2eStage(name: string, patterns: readonly string[]): Stage {
-  const preparedBy = ['images', 'binaries'];
-  return withClusters({ name, ...jestProject('e2e', ...patterns), needs: clusterTools, preparedBy });
+/** The end-to-end tests take hours. They have several stages, because a resumed run repeats a whole stage. */
+function e2eStage(name: string): Stage {
+  return withClusters({ name, ...jestProject(name), needs: clusterTools, preparedBy: ['images', 'binaries'] });
 }
-
-/** The Jest project "e2e" takes hours. It has several stages, because a resumed run repeats a whole stage. */
-export const e2eStages: readonly Stage[] = [
-  e2eStage('e2e-rollback', e2eRollbackFiles),
-  e2eStage('e2e-shop', e2eShopFiles),
-  e2eStage('e2e-images', e2eImageFiles),
-  e2eStage('e2e-storage', e2eStorageFiles),
-  e2eStage('e2e-other', [except([...e2eRollbackFiles, ...e2eShopFiles, ...e2eImageFiles, ...e2eStorageFiles])]),
-];
 
 /** `make test` installs nothing, needs no root, and must take at most ten minutes on two cores. */
 export const testStages: readonly Stage[] = [
   // It builds the nodes with an empty cache. In a new clone, "images" takes over that build.
-  { name: 'readme', ...jestProject('smoke', readmeSuite), needs: ['temporary nodes'], sharing: 'background' },
+  { name: 'readme', ...jestProject('readme'), needs: ['temporary nodes'], sharing: 'background' },
   {
     name: 'images',
     command: [process.execPath, 'dist/coxswain/start.cjs', 'cluster', 'images'],
@@ -70,7 +46,7 @@ export const testStages: readonly Stage[] = [
   }),
   check('types', tsc('tsconfig.json')),
   check('format', ['npm', 'run', '--silent', 'check-format']),
-  { name: 'quick-unit', ...withExtraWorkers(0, jestProject('unit', except(longUnitFiles))), needs: [] },
+  { name: 'unit', ...withExtraWorkers(0, jestProject('unit')), needs: [] },
   {
     name: 'processes',
     ...withExtraWorkers(1, jestProject('integration', ...basicIntegrationFiles)),
@@ -91,10 +67,10 @@ export const staticChecks: readonly string[] = ['types', 'format', ...furtherChe
 
 /** `make test-ci` adds these. Both together must take at most 25 minutes on two cores. */
 export const ciStages: readonly Stage[] = [
-  withClusters({ name: 'demo', ...jestProject('demo', except([dockerRuntime])), needs: ['make', 'nodes'] }),
+  withClusters({ name: 'demo', ...jestProject('demo'), needs: ['make', 'nodes'] }),
   withClusters({
     name: 'smoke',
-    ...jestProject('smoke', except([readmeSuite, versionTests])),
+    ...jestProject('smoke'),
     needs: ['nodes', 'rootless nodes'],
   }),
   withClusters({
@@ -105,16 +81,8 @@ export const ciStages: readonly Stage[] = [
     needs: clusterTools,
   }),
   ...furtherChecks,
-  { name: 'long-unit', ...withExtraWorkers(0, jestProject('unit', ...longUnitFiles)), needs: [] },
   { name: 'integration', ...withExtraWorkers(2, jestProject('integration')), needs: ['linux'] },
   { ...check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']), env: withoutExtraCas },
-  {
-    name: 'slow-sample',
-    ...inJest(...slowSample, '--runInBand'),
-    env: withoutExtraCas,
-    needs: ['linux'],
-    sharing: 'core',
-  },
   { ...check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')), env: withoutExtraCas },
   {
     name: 'node-24',
@@ -138,13 +106,13 @@ export const ciStages: readonly Stage[] = [
   // In the background, these two would end long after all other stages.
   withClusters({
     name: 'versions',
-    ...jestProject('smoke', versionTests),
+    ...jestProject('versions'),
     needs: ['nodes', 'rootless nodes'],
     sharing: 'core',
   }),
   withClusters({
     name: 'docker-runtime',
-    ...jestProject('demo', dockerRuntime),
+    ...jestProject('docker-runtime'),
     needs: ['make', 'root', 'nodes'],
     sharing: 'core',
   }),
@@ -171,8 +139,7 @@ export const longStages: readonly Stage[] = [
     needs: ['upstream binaries'],
     sharing: 'none',
   },
-  withClusters({ name: 'cluster', ...jestProject('cluster'), needs: clusterTools, preparedBy: ['images', 'binaries'] }),
-  ...e2eStages,
+  ...['cluster', 'rollback', 'builds', 'stored', 'e2e'].map(e2eStage),
   { name: 'slow', ...jestProject('slow'), needs: ['etcd', 'etcd 3.5', 'recorded kubectl'], preparedBy: ['images'] },
   rerun('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
   {
@@ -181,7 +148,7 @@ export const longStages: readonly Stage[] = [
     env: { KUBERNETES_VERSION: '1.34' },
     needs: ['recorded kubectl'],
   },
-  // test/robustness/simulation/simulation.test.ts has seeds 1 to 25.
+  // test/integration/simulation/simulation.test.ts has seeds 1 to 25.
   check('simulation', make('simulation', 'SEED=26', 'SEEDS=275'), ['make']),
   check('costs', make('costs'), ['make']),
   { name: 'clients', ...jestProject('clients'), needs: ['recorded kubectl'] },

@@ -6,7 +6,6 @@ import { errorMessage } from '../../../pkg/base/errors.ts';
 import { parseKubernetesVersion } from '../../../pkg/base/parse-kubernetes-version.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
-import { variable } from '../../support/runner/former-names.cjs';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { failureLines } from './failures.ts';
@@ -21,15 +20,15 @@ const clock = new SystemClock();
 const classesShown = 25;
 const linesShown = 100;
 
-const words = (name: string): readonly string[] => (variable(name) ?? '').split(/\s+/).filter((word) => word !== '');
+const words = (name: string): readonly string[] => (process.env[name] ?? '').split(/\s+/).filter((word) => word !== '');
 
 const say = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-const version = parseKubernetesVersion('KUBERNETES_VERSION', variable('KUBERNETES_VERSION')) ?? recordedVersion;
+const version = parseKubernetesVersion('KUBERNETES_VERSION', process.env['KUBERNETES_VERSION']) ?? recordedVersion;
 /** A directory with upstream's control plane binaries, which then run in place of Coxswain's. */
-const upstream = variable('REPLAY_UPSTREAM');
+const upstream = process.env['REPLAY_UPSTREAM'];
 
 /** kubectl prints the name of its executable in some errors, and it had this name in the recordings. */
 const recordedKubectlName = 'kubectl-1.36.4';
@@ -37,7 +36,7 @@ const recordedKubectlName = 'kubectl-1.36.4';
 /** Links the newest available kubectl under the name in the recordings. */
 function kubectlIn(dir: string): string | undefined {
   const fetched = path.join(root, '.cache/clients/kubectl');
-  const program = variable('REPLAY_KUBECTL') ?? (existsSync(fetched) ? fetched : findProgram('kubectl'));
+  const program = process.env['REPLAY_KUBECTL'] || (existsSync(fetched) ? fetched : findProgram('kubectl'));
   if (program === undefined) return undefined;
   const link = path.join(dir, recordedKubectlName);
   symlinkSync(path.resolve(program), link);
@@ -53,7 +52,7 @@ function findProgram(name: string): string | undefined {
 
 /** The course's manifests are not part of the repository. */
 function courseManifests(): string | undefined {
-  const named = variable('COURSE_MANIFESTS');
+  const named = process.env['COURSE_MANIFESTS'];
   if (named !== undefined) return path.resolve(named);
   const beside = path.resolve(root, '../shared/course/manifests');
   return existsSync(beside) ? beside : undefined;
@@ -68,7 +67,7 @@ function replayOn({ usersFile, kubeconfig }: Server, recordings: Recordings, dir
   return runReplays(
     {
       recordings,
-      only: variable('ONLY'),
+      only: process.env['ONLY'],
       usersFile,
       kubeconfig,
       kubectl: kubectlIn(dir),
@@ -82,7 +81,7 @@ function replayOn({ usersFile, kubeconfig }: Server, recordings: Recordings, dir
 }
 
 async function replayOnOurs(recordings: Recordings, dir: string): Promise<Replayed> {
-  const bundle = path.resolve(root, variable('REPLAY_BUNDLE') ?? 'dist/coxswain.cjs');
+  const bundle = path.resolve(root, process.env['REPLAY_BUNDLE'] || 'dist/coxswain.cjs');
   if (!existsSync(bundle)) throw new Error(`${bundle} is missing: run \`npm run build\` first`);
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);
   const credentials = await writeCredentials(path.join(dir, 'pki'), `https://127.0.0.1:${api}`, clock.nowMs());
@@ -92,7 +91,7 @@ async function replayOnOurs(recordings: Recordings, dir: string): Promise<Replay
     bundle,
     clock,
     ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
-    etcdProgram: variable('REPLAY_ETCD'),
+    etcdProgram: process.env['REPLAY_ETCD'],
     apiserverFlags: words('REPLAY_APISERVER_FLAGS'),
     ...(upstream === undefined
       ? { sharedFlags: [`--emulated-version=${version}`] }
@@ -123,7 +122,7 @@ async function replayOnOurs(recordings: Recordings, dir: string): Promise<Replay
  * known-differences.ts agrees.
  */
 function summary(replays: readonly ReplayResult[]): number {
-  for (const line of failureLines(replays, Number(variable('SHOW') ?? 0))) say(line);
+  for (const line of failureLines(replays, Number(process.env['SHOW'] || 0))) say(line);
   const classes = differenceClasses(replays, classesShown);
   if (classes.length > 0) say('\nfirst differences of failed steps, most frequent first');
   for (const { count, text, examples } of classes)
@@ -163,18 +162,18 @@ async function main(): Promise<number> {
       folders.length > 0
         ? readRecordings(folders)
         : recordingsOf(path.join(root, 'test/upstream/recorded/conversations'), version);
-    const usersFile = variable('REPLAY_SERVER');
+    const usersFile = process.env['REPLAY_SERVER'];
     const replayed =
       usersFile === undefined
         ? await replayOnOurs(recordings, dir)
-        : await replayOn({ usersFile, kubeconfig: variable('REPLAY_KUBECONFIG') }, recordings, dir);
+        : await replayOn({ usersFile, kubeconfig: process.env['REPLAY_KUBECONFIG'] }, recordings, dir);
     const { replays } = replayed;
     if (replays.every(({ results }) => results.length === 0))
       throw new Error('nothing was replayed: no recording matches');
     if (keep)
       for (const { mode, results } of replays)
         writeFileSync(path.join(dir, `${mode}.json`), JSON.stringify({ results }, null, 1));
-    const folder = variable('REPLAY_RECORD');
+    const folder = process.env['REPLAY_RECORD'];
     return folder === undefined ? summary(replays) : record(path.resolve(folder), replayed);
   } catch (err) {
     say(errorMessage(err));

@@ -53,7 +53,7 @@ function checkInUse(): void {
   }
 }
 
-/** Waits for the operations in progress. `second-set-up.slow.test.ts` interrupts them at every write. */
+/** Waits for the operations in progress. `second-set-up.test.ts` interrupts them at every write. */
 async function restartKubelet(): Promise<void> {
   await stopKubelet();
   await startKubelet();

@@ -1,5 +1,5 @@
 import { SeededRandom } from '../../../../pkg/base/random.ts';
-import type { WireClient } from '../../../upstream/contract/wire-client.ts';
+import type { WireClient } from '../../contract/wire-client.ts';
 
 export const largeItems = 305;
 const charactersEach = 12_000;

@@ -16,7 +16,7 @@ import { KubeletServer, type ServerView } from '../../../../pkg/kubelet/server/k
 import { RequestAuth } from '../../../../pkg/kubelet/server/request-auth.ts';
 import type { Streams } from '../../../../pkg/transport/streaming/remote-streams.ts';
 import type { Credentials } from '../../../support/control-plane/credentials.ts';
-import type { WireClient } from '../../../upstream/contract/wire-client.ts';
+import type { WireClient } from '../../contract/wire-client.ts';
 
 const address = '127.0.0.1';
 const nodeName = 'w1-k8s';

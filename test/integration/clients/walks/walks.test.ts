@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server } from 'node:net';
-import { ContractServer } from '../../../upstream/contract/server.ts';
+import { ContractServer } from '../../contract/server.ts';
 import { clients } from './clients.ts';
 import { fillLargeNamespace, largeCharacters, largeItems } from './large-list.ts';
 import { ShellNode } from './shell-node.ts';

@@ -1,0 +1,52 @@
+import { once } from 'node:events';
+import { existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
+import path from 'node:path';
+import { listen } from '../../../pkg/base/http/listen.ts';
+import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
+import { apiSocketServer, relayApiSocket } from '../../../pkg/host-network/forwarding/api-socket.ts';
+
+test('a socket with a long path replaces a stale file, and connects only the clients that send data', async () => {
+  const root = temporaryDirectory('api-socket-');
+  const directory = path.join(root, 'long'.repeat(30));
+  const link = path.join(root, 'link');
+  mkdirSync(directory);
+  writeFileSync(path.join(directory, 'api.sock'), '');
+  symlinkSync(path.join(directory, 'api.sock'), link);
+  const connections: Socket[] = [];
+  const api = createServer((client) => connections.push(client.pipe(client)));
+  const target = { host: '127.0.0.1', port: await listen(api, { host: '127.0.0.1', port: 0 }) };
+  const stop = new AbortController();
+  const running = apiSocketServer(path.join(directory, 'api.sock'), target).run(stop.signal);
+  await until('the socket', () => existsSync(link) && statSync(link).isSocket());
+  const idle = connect(link);
+  await once(idle, 'connect');
+  const client = connect(link);
+  client.write('hello');
+  expect(String(await once(client, 'data'))).toBe('hello');
+  expect(connections).toHaveLength(1);
+  client.destroy();
+  idle.destroy();
+  stop.abort();
+  await running;
+  await once(api.close(), 'close');
+});
+
+test('a relay passes connections to the socket, and ends with its server', async () => {
+  const file = path.join(temporaryDirectory('api-socket-'), 'api.sock');
+  const connections: Socket[] = [];
+  const server = createServer((client) => connections.push(client.pipe(client)));
+  await listen(server, { path: file });
+  const port = await freePort();
+  let relay = Promise.resolve();
+  await new Promise<void>((resolve) => void (relay = relayApiSocket(file, port, resolve)));
+  const client = connect(port, '127.0.0.1');
+  client.write('hello');
+  expect(String(await once(client, 'data'))).toBe('hello');
+  for (const each of [client, ...connections]) each.destroy();
+  server.close();
+  await relay;
+  await expect(relayApiSocket(file, port, jest.fn())).rejects.toThrow('ENOENT');
+});

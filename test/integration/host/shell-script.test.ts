@@ -1,0 +1,69 @@
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { mustRun } from '../../../pkg/host/run-command.ts';
+import { scriptCommand } from '../../../pkg/host/shell-script.ts';
+
+let root = '';
+const at = (name: string): string => path.join(root, name);
+
+function run(name: `${string}.sh`, args: readonly string[], input?: string): Promise<string> {
+  return mustRun('env', scriptCommand(name, args), input === undefined ? {} : { input });
+}
+
+beforeEach(() => {
+  root = temporaryDirectory("a user's $files ");
+  mkdirSync(at('source'));
+  writeFileSync(at('source/file'), 'content');
+});
+
+test("a failure names the script, and leaves out the script's text", async () => {
+  await expect(run('layers.sh', ['fold'])).rejects.toThrow(
+    'env sh layers.sh fold exited with code 2: unknown operation',
+  );
+});
+
+test('write-file.sh creates private parents, and leaves only the file', async () => {
+  await run('write-file.sh', [at('new/file'), '640'], 'text');
+  expect(readFileSync(at('new/file'), 'utf8')).toBe('text');
+  expect(statSync(at('new/file')).mode & 0o777).toBe(0o640);
+  expect(statSync(at('new')).mode & 0o777).toBe(0o700);
+  expect(readdirSync(at('new'))).toEqual(['file']);
+});
+
+test.each([
+  ['replace-with-copies.sh', 2],
+  ['separate-hard-links.sh', 1],
+] as const)('after %s, a file with two names in a linked tree has the link count %d', async (script, linkCount) => {
+  linkSync(at('source/file'), at('source/alias'));
+  await run('link-tree.sh', [at('source'), at('new/tree')]);
+  expect(statSync(at('new/tree/file')).nlink).toBe(4);
+  await run(script, [at('new/tree')]);
+  expect(statSync(at('new/tree/file')).nlink).toBe(linkCount);
+  expect(readdirSync(at('new'))).toEqual(['tree']);
+});
+
+test('copy-with-tar.sh fails if only the packing fails', async () => {
+  const args = ['6', '-C', at('source'), '-cf', '-', 'file', 'missing', '-C', root, '-xf', '-'];
+  await expect(run('copy-with-tar.sh', args)).rejects.toThrow('tar: missing');
+  expect(readFileSync(at('file'), 'utf8')).toBe('content');
+});
+
+test('image-janitor.sh removes only the directory of a killed command without a journal', async () => {
+  await run('image-janitor.sh', [at('source'), 'missing'], '\n');
+  await expect(run('image-janitor.sh', [at('source'), 'file'])).rejects.toThrow('code 1');
+  expect(existsSync(at('source/file'))).toBe(true);
+  await run('image-janitor.sh', [at('source'), 'missing']);
+  expect(readdirSync(root)).toEqual([]);
+});
+
+test('take-context-copy.sh takes only a copy of this boot, and only with its index', async () => {
+  writeFileSync(at('source/index.json'), '[]');
+  writeFileSync(at('usage.json'), 'another boot');
+  expect(await run('take-context-copy.sh', [root, 'source', at('first')])).toBe('');
+  writeFileSync(at('usage.json'), readFileSync('/proc/sys/kernel/random/boot_id'));
+  expect(await run('take-context-copy.sh', [root, 'source', at('second')])).toBe('[]');
+  expect(readdirSync(at('second'))).toEqual(['file', 'files']);
+  expect(await run('take-context-copy.sh', [root, 'second', at('third')])).toBe('');
+  expect(readdirSync(at('third'))).toEqual(['files']);
+});

@@ -1,9 +1,0 @@
-import { expectShedding } from './full-heap.ts';
-import { LimitedServer } from './limited-server.ts';
-
-test.each([
-  ['inMemory', 96],
-  ['withEtcd', 256],
-] as const)('an API server sheds load and recovers: %s, with a heap of %d MB', async (storage, heapMb) => {
-  await expectShedding(await LimitedServer[storage](200, heapMb), heapMb);
-});

@@ -1,0 +1,99 @@
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { Agent, type AgentOptions } from 'node:https';
+import path from 'node:path';
+import { CoreV1Api, createConfiguration, KubeConfig, ServerConfiguration } from '@kubernetes/client-node';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
+import { bundle } from '../../integration/contract/server.ts';
+import { fetched, run } from '../../integration/clients/server.ts';
+
+const majors = ['20', '22', '24'];
+/** Each round has four requests. */
+const rounds = 500;
+/** Around the size of a TLS record, of a socket's buffer, and of a request that the server processes in slices. */
+const sizes = [60_000, 60_000, 1, 16_300, 200_000, 66_000, 100, 33_000, 70_000, 5000, 400_000];
+const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
+
+/** Finds a version in NODE20_BIN, NODE22_BIN or NODE24_BIN, or installs it. */
+function nodeBinary(major: string): string | undefined {
+  const given = process.env[`NODE${major}_BIN`];
+  if (given !== undefined) return given;
+  if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
+  execFileSync(path.join(__dirname, '../../integration/clients/fetch-node-versions.sh'), [major], { stdio: 'inherit' });
+  return fetched(`node-${major}/bin/node`);
+}
+
+/** The client creates an agent for each request, unless it is given one. */
+async function keptAliveClient(kubeconfig: string): Promise<{ core: CoreV1Api; agent: Agent; sockets: Set<unknown> }> {
+  const config = new KubeConfig();
+  config.loadFromFile(kubeconfig);
+  const options: AgentOptions = {};
+  await config.applyToHTTPSOptions(options);
+  const agent = new Agent({ ca: options.ca, cert: options.cert, key: options.key, keepAlive: true, maxSockets: 1 });
+  const sockets = new Set<unknown>();
+  agent.on('free', (socket) => sockets.add(socket));
+  const configuration = createConfiguration({
+    baseServer: new ServerConfiguration(config.getCurrentCluster()?.server ?? '', {}),
+    authMethods: {
+      default: { getName: () => 'agent', applySecurityAuthentication: (context) => context.setAgent(agent) },
+    },
+  });
+  return { core: new CoreV1Api(configuration), agent, sockets };
+}
+
+for (const major of majors) {
+  const node = nodeBinary(major);
+  (node === undefined ? describe.skip : describe)(`an API server on Node.js ${major}, beside a busy loop`, () => {
+    let directory: string;
+    let kubeconfig: string;
+    const children: ChildProcess[] = [];
+    const start = (...args: string[]): ChildProcess => {
+      const child = endWithParent(spawn(node ?? '', args, { stdio: ['pipe', 'pipe', 'inherit'] }));
+      children.push(child);
+      return child;
+    };
+
+    beforeAll(async () => {
+      expect((await run(node ?? '', ['--version'])).stdout).toMatch(`v${major}.`);
+      directory = temporaryDirectory('coxswain-keep-alive-');
+      kubeconfig = path.join(directory, 'kubeconfig');
+      const server = start(bundle, 'control-plane', `--kubeconfig=${kubeconfig}`, '--exit-with-parent');
+      await once(server.stdout ?? server, 'data');
+      start('--eval', 'for (;;);');
+    });
+    afterAll(async () => {
+      const running = children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+      await Promise.all(running.map((child) => (child.kill('SIGKILL') ? once(child, 'exit') : Promise.resolve([]))));
+    });
+
+    test('serves the JavaScript client on one connection', async () => {
+      const { core, agent, sockets } = await keptAliveClient(kubeconfig);
+      const namespace = 'default';
+      for (let i = 0; i < rounds; i++) {
+        const name = `javascript-${i}`;
+        const [first, second] = [i, i + 1].map((at) => ({ a: 'x'.repeat(sizes[at % sizes.length] ?? 0) }));
+        await core.createNamespacedConfigMap({ namespace, body: { metadata: { name }, data: { ...first } } });
+        await core.replaceNamespacedConfigMap({ namespace, name, body: { metadata: { name }, data: { ...second } } });
+        expect((await core.readNamespacedConfigMap({ namespace, name })).data).toEqual(second);
+        await core.deleteNamespacedConfigMap({ namespace, name });
+      }
+      agent.destroy();
+      expect(sockets.size).toBe(1);
+    });
+
+    (hasPython ? test : test.skip)('serves the Python client on one connection', async () => {
+      const args = [
+        path.join(__dirname, '../../integration/clients/keep-alive/send_requests.py'),
+        kubeconfig,
+        String(rounds),
+        JSON.stringify(sizes),
+      ];
+      const { code, stdout, stderr } = await run('/usr/bin/python3', args);
+      expect(stderr).toBe('');
+      expect(code).toBe(0);
+      expect(JSON.parse(stdout)).toEqual({ failures: [], connections: 1 });
+    });
+  });
+}

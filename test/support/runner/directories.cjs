@@ -1,0 +1,31 @@
+// A test's directory chooses its stage, and the Jest project of the same name. The innermost directory counts.
+
+/** Tests outside these directories are in the stage "unit". */
+const stageDirectories = {
+  structure: 'test/repository/structure',
+  slow: 'test/slow',
+  integration: 'test/integration',
+  clients: 'test/integration/clients',
+  dashboard: 'test/integration/dashboard',
+  examples: 'test/integration/examples',
+  e2e: 'test/e2e',
+  builds: 'test/e2e/builds',
+  cluster: 'test/e2e/cluster',
+  containers: 'test/e2e/containers',
+  cri: 'test/e2e/cri',
+  demo: 'test/e2e/demo',
+  'docker-runtime': 'test/e2e/docker-runtime',
+  readme: 'test/e2e/readme',
+  rollback: 'test/e2e/rollback',
+  smoke: 'test/e2e/smoke',
+  stored: 'test/e2e/stored',
+  versions: 'test/e2e/versions',
+};
+
+/** Returns the stage of a file or directory. The path may be absolute. */
+function stageOfPath(file) {
+  const enclosing = Object.keys(stageDirectories).filter((name) => `/${file}/`.includes(`/${stageDirectories[name]}/`));
+  return enclosing.at(-1) ?? 'unit';
+}
+
+module.exports = { stageDirectories, stageOfPath };

@@ -1,2 +1,0 @@
-export const formerStages: ReadonlyMap<string, string>;
-export function variable(name: string, env?: NodeJS.ProcessEnv): string | undefined;
