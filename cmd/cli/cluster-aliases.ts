@@ -2,11 +2,11 @@
 import path from 'node:path';
 import { version as coxswainVersion } from '../../package.json';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { NoDriverError } from '../../pkg/cluster/backends/drivers.ts';
-import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
-import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { NoDriverError } from '../../pkg/cluster/drivers/drivers.ts';
+import { LocalCluster } from '../../pkg/cluster/cluster.ts';
+import { nearestStateDirectory } from '../../pkg/cluster/home-directories.ts';
+import { requireIntendedCluster } from '../../pkg/cluster/select.ts';
+import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { runDemo } from '../../pkg/cluster/operations/demo.ts';
 import { runSimulatedDemo } from '../../pkg/cluster/operations/simulated-demo.ts';
 import { clusterFlags, currentFlags } from './cluster-flags.ts';

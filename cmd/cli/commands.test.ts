@@ -6,7 +6,7 @@ import {
   transcribedCommands,
   type TranscriptCommands,
 } from '../../pkg/base/testing/simulated-host/transcripts.ts';
-import type { BackendContext } from '../../pkg/cluster/backends/backend.ts';
+import type { BackendContext } from '../../pkg/cluster/drivers/backend.ts';
 import type { ForwardedPort } from '../../pkg/cluster-model/contracts/node.ts';
 import type { ImageBuild } from '../../pkg/rootfs/build-images.ts';
 import type { CommandRow } from './command-line.ts';
@@ -24,7 +24,7 @@ const checksOfDriver = (driver: string) => async () => [
 const describeBuild = ({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages }: ImageBuild): string =>
   JSON.stringify({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages });
 
-replaceExports('cluster/backends/drivers', { openBackend: async (context: BackendContext) => backends.open(context) });
+replaceExports('cluster/drivers/drivers', { openBackend: async (context: BackendContext) => backends.open(context) });
 replaceExports('host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
 replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOfDriver('docker') });
 replaceExports('cluster/drivers/vagrant/host-checks', { vagrantChecks: checksOfDriver('vagrant') });
@@ -66,7 +66,7 @@ async function setUp(): Promise<TranscriptCommands> {
     docker: (args) => coxswain(['kind', '__docker', '/usr/bin/docker', ...args]),
     library: ([options = '', action]) =>
       host.run(async () => {
-        const { startCluster } = await import('../../pkg/cluster/start-cluster.ts');
+        const { startCluster } = await import('../../pkg/cluster/library/start-cluster.ts');
         const emitWarning = (text: unknown): void => host.record(`emitWarning ${String(text)}`);
         jest.spyOn(process, 'emitWarning').mockImplementation(emitWarning);
         const cluster = await startCluster({

@@ -2,11 +2,11 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { aborted } from '../../pkg/base/signals.ts';
-import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
+import { chooseDriver } from '../../pkg/cluster/drivers/drivers.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { withMountedDirectories } from '../../pkg/host/host-paths.ts';
-import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { createTemporaryCluster, temporaryClusterName } from '../../pkg/cluster/named/temporary-cluster.ts';
+import { NamedClusters } from '../../pkg/cluster/clusters.ts';
+import { createTemporaryCluster, temporaryClusterName } from '../../pkg/cluster/temporary/temporary-cluster.ts';
 import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';

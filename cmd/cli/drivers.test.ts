@@ -56,9 +56,9 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
 replaceExports('client/check-downgrade', { checkDowngrade: async () => record('[api] check the stored objects') });
 replaceExports('host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });
 // These look at the nodes at intervals, so their calls depend on the speed of the host.
-replaceExports('cluster/bootstrap/component-failures', { canInspect: () => false });
+replaceExports('cluster/readiness/component-failures', { canInspect: () => false });
 // So does the number of keys that are ready in time.
-replaceExports('cluster/bootstrap/early-keys', { withEarlyKeys: (_: unknown, boot: () => unknown) => boot() });
+replaceExports('cluster/modes/kubeadm/early-keys', { withEarlyKeys: (_: unknown, boot: () => unknown) => boot() });
 replaceExports('cluster/drivers/docker/image-recipe', { buildNodeImage: nodeImageBuilder('on the host') });
 replaceExports('cluster/drivers/docker/container-build', { buildInContainer: nodeImageBuilder('in a container') });
 // A package that names its repository would pull the image instead.

@@ -8,7 +8,7 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { readBuildRequest, type BuildFlags } from '../../pkg/builder/build-options.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
 import { describeLoaded } from '../../pkg/images/load-images.ts';
-import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { choiceOf, withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { CommandLine, CommandRow, FlagRow } from './command-line.ts';
 import { selection } from './shared-flags.ts';

@@ -10,9 +10,9 @@ import { builtInCommand, builtInKubectl } from '../../pkg/host/built-in-kubectl.
 import { provideConnectionFile } from '../../pkg/host/connection.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { nearestStateDirectory } from '../../pkg/cluster/home-directories.ts';
 import { hasCluster } from '../../pkg/cluster-model/state/cluster-record.ts';
-import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { ClusterNode } from '../../pkg/cluster-model/contracts/node.ts';
@@ -22,7 +22,7 @@ import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action, Session } from './session.ts';
 import { kindNameOf } from '../../pkg/cluster-model/contracts/topology.ts';
-import type { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');

@@ -3,8 +3,8 @@ import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/builder/store/store-pool.ts';
-import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
+import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { pruneCache } from '../../pkg/host/removal.ts';
 import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import { type HostCheck } from '../../pkg/host/host-check.ts';
@@ -14,7 +14,7 @@ import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
-import { automaticDrivers, bestDriver, checkDriverAndLimits } from '../../pkg/cluster/backends/drivers.ts';
+import { automaticDrivers, bestDriver, checkDriverAndLimits } from '../../pkg/cluster/drivers/drivers.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;

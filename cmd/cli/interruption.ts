@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { repeatedSignalMs } from '../../pkg/cluster/shutdown/shut-down.ts';
+import { repeatedSignalMs } from '../../pkg/cluster/modes/shutdown/shut-down.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 

@@ -4,14 +4,14 @@ import path from 'node:path';
 import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
+import { WorkloadsNotReadyError } from '../../pkg/cluster/readiness/wait-for-pods.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { freePort } from '../../pkg/host/free-port.ts';
 import { keepingOutOfGit } from '../../pkg/host/git-ignore.ts';
-import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
-import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
+import { LocalCluster, type RunningCluster } from '../../pkg/cluster/cluster.ts';
+import { requireIntendedCluster } from '../../pkg/cluster/select.ts';
+import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/clusters.ts';
 import { dashboardLine } from '../../pkg/cluster/operations/print-status.ts';
 import {
   checkSpec,
@@ -30,8 +30,8 @@ import { giveKubeconfigToUser, giveToUser, reportDriver, reportPrivilegedPorts }
 import { clusterTitle, environmentName, givenName, selectCluster, selectToDiscard } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
-import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
-import { discardSave } from '../../pkg/cluster/backends/snapshots.ts';
+import { chooseDriver } from '../../pkg/cluster/drivers/drivers.ts';
+import { discardSave } from '../../pkg/cluster/drivers/namespaces/backend/snapshots.ts';
 import { withMountedDirectories } from '../../pkg/host/host-paths.ts';
 import { sandboxOf } from '../../pkg/cluster-model/state/layout.ts';
 import { profiles, type Profile } from '../../pkg/cluster-model/settings/profiles.ts';

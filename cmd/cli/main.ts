@@ -1,6 +1,6 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { hostnameOfNode } from '../../pkg/cluster-model/contracts/topology.ts';
-import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { withSource, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';

@@ -1,7 +1,7 @@
 import { chownSync } from 'node:fs';
 import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster-model/settings/cluster-spec.ts';
-import { privilegedPortsFix } from '../../pkg/cluster/lifecycle/host-ports.ts';
-import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { privilegedPortsFix } from '../../pkg/cluster/host-ports.ts';
+import type { RunningCluster } from '../../pkg/cluster/cluster.ts';
 import { invokingUser } from '../../pkg/host/host-user.ts';
 import { protectStateDirectory } from '../../pkg/host/private-state.ts';
 import { mountOwnersNotice } from '../../pkg/cluster/operations/mount-owners.ts';
@@ -11,7 +11,7 @@ import { driverTraits } from '../../pkg/cluster-model/contracts/driver-features.
 import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { hostWarnings, type DriverChoice } from '../../pkg/cluster/backends/drivers.ts';
+import { hostWarnings, type DriverChoice } from '../../pkg/cluster/drivers/drivers.ts';
 import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {

@@ -1,14 +1,14 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import { requireIntendedCluster } from '../../pkg/cluster/named/intended-cluster.ts';
-import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { nearestStateDirectory } from '../../pkg/cluster/home-directories.ts';
+import { requireIntendedCluster } from '../../pkg/cluster/select.ts';
+import { LocalCluster } from '../../pkg/cluster/cluster.ts';
+import { defaultName, NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
-import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
+import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
 
 export interface Selected {
   /** Undefined for a cluster that was selected by its state directory. */

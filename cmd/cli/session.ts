@@ -1,20 +1,20 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
-import { protectHomeDirectories } from '../../pkg/cluster/named/home-directories.ts';
+import { protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
-import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { LocalCluster, RunningCluster } from '../../pkg/cluster/cluster.ts';
 import type { ClusterConfig } from '../../pkg/cluster-model/settings/cluster-spec.ts';
 import { reportingClusterErrors } from './cluster-errors.ts';
 import type { CommandLine } from './command-line.ts';
 import { interruptibly, onInterruption } from './interruption.ts';
-import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
-import { openBackend } from '../../pkg/cluster/backends/drivers.ts';
+import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
+import { openBackend } from '../../pkg/cluster/drivers/drivers.ts';
 
 export interface Installation {
   readonly bundle?: string | undefined;

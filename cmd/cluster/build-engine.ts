@@ -1,12 +1,12 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
-import { openBackend } from '../../pkg/cluster/backends/drivers.ts';
-import { clusterPruneAdvice } from '../../pkg/cluster/backends/prune-images.ts';
+import { openBackend } from '../../pkg/cluster/drivers/drivers.ts';
+import { clusterPruneAdvice } from '../../pkg/cluster/drivers/namespaces/backend/prune-images.ts';
 import { runEngineService } from '../../pkg/builder/engine/engine-service.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
 import { ownInstallation } from '../../pkg/host/package-directory.ts';
-import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { TiltCluster } from '../../pkg/cluster/named/tilt-cluster.ts';
+import { LocalCluster } from '../../pkg/cluster/cluster.ts';
+import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 
 /** Runs the service that keeps the build engine of a cluster. It loads images as `coxswain load` does. */
 export function serveBuildEngine(stateDirectory: string): Promise<void> {

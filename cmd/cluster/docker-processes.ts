@@ -16,7 +16,7 @@ import { isControlPlane } from '../../pkg/cluster-model/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
 import { logRotation } from '../../pkg/host/own-log.ts';
-import { TiltCluster } from '../../pkg/cluster/named/tilt-cluster.ts';
+import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 import { forwarderFiles } from '../../pkg/cluster-model/state/layout.ts';
 import { isInContainer } from '../../pkg/host/user-namespace.ts';
 

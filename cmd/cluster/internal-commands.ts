@@ -15,13 +15,13 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
     (await import('../../pkg/images/store/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
   listen: (options) => handOverPorts(options.args.slice(1)),
   'stop-pods': async (options) =>
-    (await import('../../pkg/cluster/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
+    (await import('../../pkg/cluster/modes/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
   uplink: serve,
   'keep-tunnel': async ({ args: [, plan = ''] }) =>
     (await import('../../pkg/host-network/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
   reap: async ({ args: [, stateDirectory = '', owner = ''] }) =>
-    (await import('../../pkg/cluster/named/reaper.ts')).runReaper(stateDirectory, owner),
-  agent: async () => (await import('../../pkg/cluster/lifecycle/container-agent.ts')).runAgent(),
+    (await import('../../pkg/cluster/temporary/reaper.ts')).runReaper(stateDirectory, owner),
+  agent: async () => (await import('../../pkg/cluster/container-agent.ts')).runAgent(),
   'build-engine': async (options) =>
     (await import('./build-engine.ts')).serveBuildEngine(options.required('state-dir')),
   'build-relay': async (options) => (await import('./docker-processes.ts')).relayBuilds(options.required('state-dir')),

@@ -23,7 +23,7 @@ replaceParts({
   'host/own-log': { logRotation: {} },
   'images/registry/layout-registry': { layoutRegistry: {} },
   'images/registry/local-registry': { LocalRegistry: {} },
-  'cluster/shutdown/node/run-stop-pods': { runStopPods: {} },
+  'cluster/modes/shutdown/node/run-stop-pods': { runStopPods: {} },
   'host-network/tunnel/tunnel-process': { runTunnel: {} },
   'dashboard/server/dashboard-server': { DashboardServer: {} },
   'dashboard/server/kubeconfig-backend': { KubeconfigBackend: {} },

@@ -4,7 +4,7 @@ import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
-import type { FirstNodeOptions } from '../../pkg/cluster/quick/node/run-node.ts';
+import type { FirstNodeOptions } from '../../pkg/cluster/modes/quick/node/run-node.ts';
 import type { ComponentArg, ComponentName } from '../../pkg/cluster-model/config/component-settings.ts';
 import { impliedApiserverArgs, optionsOfArgs } from '../cli/component-options.ts';
 import { etcdOptions } from '../etcd/options.ts';

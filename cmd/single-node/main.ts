@@ -1,10 +1,10 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
-import { containerBalancerPool } from '../../pkg/cluster/quick/container/container-balancers.ts';
-import { prepareContainer } from '../../pkg/cluster/quick/container/prepare-container.ts';
-import { nodeAddress, runWorker } from '../../pkg/cluster/quick/node/node-components.ts';
-import { runFirstNode } from '../../pkg/cluster/quick/node/run-node.ts';
+import { containerBalancerPool } from '../../pkg/cluster/modes/quick/container/container-balancers.ts';
+import { prepareContainer } from '../../pkg/cluster/modes/quick/container/prepare-container.ts';
+import { nodeAddress, runWorker } from '../../pkg/cluster/modes/quick/node/node-components.ts';
+import { runFirstNode } from '../../pkg/cluster/modes/quick/node/run-node.ts';
 import { main as cloud } from '../cloud-controller-manager/main.ts';
 import { main as dns } from '../cluster-dns/main.ts';
 import { main as proxy } from '../kube-proxy/main.ts';

@@ -62,7 +62,7 @@ replaceParts({
     createIdentity: { ca: { certPem: 'CA' }, issue: recordingPart('issue', { certPem: 'certificate', keyPem: 'key' }) },
   },
   'images/registry/layout-registry': { layoutRegistry: {} },
-  'cluster/quick/node/local-images': {
+  'cluster/modes/quick/node/local-images': {
     LocalImages: {
       places: { layout: 'layout' },
       start: recordingPart('list the built-in images'),
@@ -70,16 +70,16 @@ replaceParts({
       collector: () => ({ name: 'build collector' }),
     },
   },
-  'cluster/quick/node/add-ons': {
+  'cluster/modes/quick/node/add-ons': {
     createMetricsServer: {},
     ingressInstaller: { name: 'ingress installer' },
   },
-  'cluster/quick/container/prepare-container': { prepareContainer: {} },
+  'cluster/modes/quick/container/prepare-container': { prepareContainer: {} },
   'host-network/forwarding/forward-services': { ServiceForwarder: {} },
-  'cluster/quick/node/snapshot-store': {
+  'cluster/modes/quick/node/snapshot-store': {
     SnapshotStore: { agent: { name: 'checkpoint agent' }, takeInitial: asyncPart('take the initial snapshot') },
   },
-  'cluster/quick/node/control-server': {
+  'cluster/modes/quick/node/control-server': {
     // It starts at the same time as other steps, so it is recorded in a file.
     ControlServer: function (address: unknown, _actions: object, ready: typeof handlers) {
       host.files.write('/run/control-address', String(address));

@@ -24,4 +24,4 @@ export type {
   /** @deprecated Use `ClusterNode`. */
   ClusterNode as Machine,
 } from '../cluster-model/contracts/node.ts';
-export { startCluster, type ClusterOptions } from './start-cluster.ts';
+export { startCluster, type ClusterOptions } from './library/start-cluster.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { loadKubeconfig } from '../client/kubeconfig.ts';
-import { entryNames, withContext } from '../cluster/named/kubeconfig-text.ts';
+import { entryNames, withContext } from '../cluster/contexts/kubeconfig-text.ts';
 import { kubeconfigOf, stateFiles } from '../cluster-model/state/layout.ts';
 import { provideConnectionFile, saveConnection } from './connection.ts';
 import { removeKubeconfig } from './removal.ts';

@@ -23,7 +23,7 @@ import { issuedStatus } from '../../pkg/client/testing/issue-pod-certificate.ts'
 import { until } from '../../pkg/base/testing/until.ts';
 import { mustRun } from '../../pkg/host/run-command.ts';
 import type { Cluster } from '../../pkg/cluster-model/contracts/node.ts';
-import { startCluster } from '../../pkg/cluster/start-cluster.ts';
+import { startCluster } from '../../pkg/cluster/library/start-cluster.ts';
 import type { VolumeProjection } from '../../pkg/generated/types/core-v1.ts';
 import { createCa } from '../../pkg/pki/certificates.ts';
 

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import type { Cluster } from '../../pkg/cluster-model/contracts/node.ts';
 import { runCommand } from '../../pkg/host/run-command.ts';
-import { startCluster } from '../../pkg/cluster/start-cluster.ts';
+import { startCluster } from '../../pkg/cluster/library/start-cluster.ts';
 import { eventually, repository } from './cluster/cluster.ts';
 import { SampleApp } from './smoke/sample-app.ts';
 

@@ -9,8 +9,8 @@ import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error
 import { apiPort, kindHostname } from '../../../pkg/cluster-model/contracts/topology.ts';
 import { fullImageName } from '../../../pkg/images/oci/layout-index.ts';
 import { archivePrefix, enginePrefix, inspectEngineImage } from '../../../pkg/images/sources/image-source.ts';
-import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
-import type { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
+import type { LocalCluster } from '../../../pkg/cluster/cluster.ts';
+import type { NamedClusters } from '../../../pkg/cluster/clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster-model/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster-model/settings/kind-config.ts';
 import { choiceOf, withSource } from '../../../pkg/cluster-model/settings/spec-values.ts';

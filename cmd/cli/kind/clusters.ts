@@ -1,4 +1,4 @@
-import { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
+import { NamedClusters } from '../../../pkg/cluster/clusters.ts';
 import type { Session } from '../session.ts';
 
 /** The command sees only the clusters that it has created, so that "delete clusters --all" spares the others. */

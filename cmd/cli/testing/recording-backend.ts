@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
-import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/backends/backend.ts';
+import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/drivers/backend.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
 import { requireFeatures } from '../../../pkg/cluster-model/contracts/driver-features.ts';
 import type { ClusterNode, ForwardedPort } from '../../../pkg/cluster-model/contracts/node.ts';

@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { Parser } from 'tar';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import { tarStream } from '../../../pkg/images/oci/tar-stream.ts';
-import { runAgent } from '../../../pkg/cluster/lifecycle/container-agent.ts';
+import { runAgent } from '../../../pkg/cluster/container-agent.ts';
 import type { SimulatedPrograms } from './simulated-programs.ts';
 
 type Labels = Readonly<Record<string, string>>;

@@ -42,7 +42,7 @@ unlock() {
   enable_controllers /sys/fs/cgroup
 }
 
-# pkg/cluster/quick/container does the rest: the network, the firewall and containerd.
+# pkg/cluster/modes/quick/container does the rest: the network, the firewall and containerd.
 run_node() {
   # The Testcontainers module passes the command of release 2.1.0, and writes the host's settings to this file.
   [ "${1:-}" != cluster ] || shift

@@ -42,7 +42,7 @@ pause() {
   read -r -t "$1" -u "$idle" || true
 }
 
-# pkg/cluster/bootstrap/exit-reason.ts splits a log into runs at these lines.
+# pkg/cluster/readiness/exit-reason.ts splits a log into runs at these lines.
 log_event() { TZ=UTC printf 'supervise: %(%FT%T)TZ %s\n' -1 "$1" >> "$log"; }
 
 # Sets $session, and $start_ticks, which tells a process from a later one with the same PID. Fails if it has exited.

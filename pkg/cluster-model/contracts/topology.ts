@@ -97,8 +97,11 @@ export function ipv6AddressOf(address: string): string {
 
 export const ipv6NetworkOf = (neighbor: string): string => ipv6AddressOf(gatewayOf(neighbor)).replace(/1$/, '/64');
 
+/** The name by which the containers of an engine reach the host. */
+export const engineHostName = 'host.docker.internal';
+
 /** The names by which nodes and pods reach the host: Coxswain's, Docker's and minikube's. */
-export const hostNames = ['host.coxswain.internal', 'host.docker.internal', 'host.minikube.internal'] as const;
+export const hostNames = ['host.coxswain.internal', engineHostName, 'host.minikube.internal'] as const;
 
 /** The node network of `make up`, of Vagrant, and of all clusters that release 2.0.0 or older created. */
 export const nodeNetworkCidr = '192.168.1.0/24';

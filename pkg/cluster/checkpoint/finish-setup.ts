@@ -9,8 +9,8 @@ import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { daemonSets, deployments, nodes } from '../../client/resources.ts';
-import { connectAdmin } from '../bootstrap/admin-client.ts';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import { connectAdmin, type AdminOptions } from '../readiness/admin-client.ts';
+import type { Progress } from '../../cluster-model/contracts/progress.ts';
 
 /** An add-on that is not ready this long after the last node has joined is not merely starting. */
 const setupMs = 60_000;
@@ -67,7 +67,7 @@ export async function finishSetup(client: ApiClient, options: SetupOptions): Pro
 }
 
 /** A failure does not prevent the checkpoint, because a user's admission webhook can cause one. */
-export async function finishClusterSetup(options: BringUpOptions): Promise<void> {
+export async function finishClusterSetup(options: AdminOptions & { readonly progress: Progress }): Promise<void> {
   const { clock, progress } = options;
   const client = connectAdmin(options);
   const notice = clock.after(noticeMs, () => progress.note("Waiting for the cluster's add-ons."));

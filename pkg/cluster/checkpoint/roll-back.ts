@@ -1,5 +1,5 @@
 import { sleep, type Clock } from '../../base/clock.ts';
-import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { WorkloadsNotReadyError } from '../readiness/wait-for-pods.ts';
 import { cannotRollBack, type CheckpointSummary, type ClusterAgents } from './contracts.ts';
 import { onAllNodes } from './on-all-nodes.ts';
 

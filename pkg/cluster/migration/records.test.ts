@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { NamespacesBackend } from '../backends/namespaces-backend.ts';
-import { LocalCluster } from '../lifecycle/local-cluster.ts';
+import { NamespacesBackend } from '../drivers/namespaces/backend/namespaces-backend.ts';
+import { LocalCluster } from '../cluster.ts';
 import { isCompleteSpec, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import { quickFlags } from '../../cluster-model/settings/quick-flags.ts';
 import { plannedNodes } from '../../cluster-model/settings/resolve.ts';

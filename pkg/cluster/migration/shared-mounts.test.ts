@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { LocalCluster } from '../lifecycle/local-cluster.ts';
+import { LocalCluster } from '../cluster.ts';
 import { stateFiles } from '../../cluster-model/state/layout.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 

@@ -5,9 +5,9 @@ import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import type { Progress } from '../../cluster-model/contracts/progress.ts';
 import { checkResult } from '../../host/run-command.ts';
-import type { RunningCluster } from '../lifecycle/local-cluster.ts';
+import type { RunningCluster } from '../cluster.ts';
 import { hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
-import type { ClusterBackend } from '../backends/backend.ts';
+import type { ClusterBackend } from '../drivers/backend.ts';
 import type { Installation } from '../../host/package-directory.ts';
 import { poll } from '../../host/poll.ts';
 

@@ -1,13 +1,13 @@
 import { SystemClock } from '../../base/clock.ts';
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import { builtInKubectl } from '../../host/built-in-kubectl.ts';
-import { canInspect, NodeInspector, systemComponents } from '../bootstrap/component-failures.ts';
-import { readStaticManifests } from '../bootstrap/static-manifests.ts';
-import { quorumWarning } from '../bootstrap/control-planes.ts';
+import { canInspect, NodeInspector, systemComponents } from '../readiness/component-failures.ts';
+import { readStaticManifests } from '../readiness/static-manifests.ts';
+import { quorumWarning } from '../modes/kubeadm/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import { tunnelWarning, updateTunnel } from '../../host-network/tunnel/tunnel.ts';
-import type { LocalCluster } from '../lifecycle/local-cluster.ts';
+import type { LocalCluster } from '../cluster.ts';
 
 const recentExitMs = 15_000;
 

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import type { ClusterBackend, ClusterStatus } from '../backends/backend.ts';
+import type { ClusterBackend, ClusterStatus } from '../drivers/backend.ts';
 import { hostnameOfNode, kindNameOf } from '../../cluster-model/contracts/topology.ts';
 
 export function isNodeName(word: string): boolean {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { ClusterHost } from '../backends/backend.ts';
+import type { ClusterHost } from '../drivers/backend.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { stateFiles } from '../../cluster-model/state/layout.ts';

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import path from 'node:path';
 import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
+import { copyDisks } from './copy-disks.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import type { Progress } from '../../cluster-model/contracts/progress.ts';

@@ -33,7 +33,7 @@ import { ownInstallation } from '../../host/package-directory.ts';
 import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';
-import { ControlClient } from '../quick/control-client.ts';
+import { ControlClient } from '../modes/quick/control-client.ts';
 import { lastFlagValue } from './container-flags.ts';
 import { exportContainerLogs } from './container-logs.ts';
 import { startFailure, warningsIn } from './container-output.ts';

@@ -11,8 +11,8 @@ import { targetOfImage } from '../../images/oci/blob-stores.ts';
 import { namedRow, ociArchive } from '../../images/oci/image-archives.ts';
 import { fullImageName, isImageId } from '../../images/oci/layout-index.ts';
 import { archivePrefix, engineReferenceOf } from '../../images/sources/image-source.ts';
-import type { ControlClient } from '../quick/control-client.ts';
-import type { ImageInventory } from '../quick/image-inventory.ts';
+import type { ControlClient } from '../modes/quick/control-client.ts';
+import type { ImageInventory } from '../modes/quick/image-inventory.ts';
 import type { SaveImage } from './save-image.ts';
 
 async function withTemporaryFile(use: (file: string) => Promise<void>): Promise<void> {

@@ -1,4 +1,4 @@
-import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
+import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../drivers/backend.ts';
 import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { FakeNode } from './fake-node.ts';
 

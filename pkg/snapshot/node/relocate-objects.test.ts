@@ -9,7 +9,7 @@ import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { until } from '../../base/testing/until.ts';
-import { dnsObjects } from '../../cluster/quick/node/dns.ts';
+import { dnsObjects } from '../../cluster/modes/quick/node/dns.ts';
 import { expectedOf, waitForExpected } from './expected-workloads.ts';
 import { relocateObjects } from './relocate-objects.ts';
 import { isInternal, ObjectPacker, packObjects, unpackObjects } from '../state/packed-objects.ts';

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { openBackend } from '../../../pkg/cluster/backends/drivers.ts';
+import { openBackend } from '../../../pkg/cluster/drivers/drivers.ts';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import type { CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
 import { runCommand } from '../../../pkg/host/run-command.ts';
-import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
+import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
 import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 

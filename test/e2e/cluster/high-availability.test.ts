@@ -14,8 +14,8 @@ import {
 } from './cluster.ts';
 import { Writer } from './writer.ts';
 import { useCluster } from './use-cluster.ts';
-import { openBackend } from '../../../pkg/cluster/backends/drivers.ts';
-import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
+import { openBackend } from '../../../pkg/cluster/drivers/drivers.ts';
+import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
 import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
 
 useCluster('custom');

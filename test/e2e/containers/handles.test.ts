@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { clustersDirectory } from '../../../pkg/cluster/named/home-directories.ts';
+import { clustersDirectory } from '../../../pkg/cluster/home-directories.ts';
 import { expectContractHolds } from '../../integration/examples/handles/run-contract.ts';
 import { repository } from '../../repository/docs/code-blocks.ts';
 import { provideBuildKit } from '../../support/buildkit.ts';

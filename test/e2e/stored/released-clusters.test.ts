@@ -8,7 +8,7 @@ import { createCertificate, type KeyPair } from '../../../pkg/pki/certificates.t
 import type { Cluster } from '../../../pkg/cluster-model/contracts/node.ts';
 import { Progress } from '../../../pkg/cluster-model/contracts/progress.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { startCluster } from '../../../pkg/cluster/start-cluster.ts';
+import { startCluster } from '../../../pkg/cluster/library/start-cluster.ts';
 import { openCluster } from '../../../pkg/cluster/saved/open-cluster.ts';
 
 /** Clusters that release 29933703 saved start with all their data, even a year later. */

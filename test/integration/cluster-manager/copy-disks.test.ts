@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { rangesOf } from '../../../pkg/cluster-model/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../../pkg/cluster/drivers/namespaces/boot.ts';
 import { addToSandboxCgroup, freezerOf } from '../../../pkg/host/cgroups.ts';
-import { copyDisks } from '../../../pkg/cluster/drivers/namespaces/copy-disks.ts';
+import { copyDisks } from '../../../pkg/cluster/saved/copy-disks.ts';
 import { installScripts } from '../../../pkg/cluster/drivers/namespaces/node-programs.ts';
 import { poll } from '../../../pkg/host/poll.ts';
 import { sandboxCgroup, sandboxPathsOf } from '../../../pkg/host/sandbox-process.ts';

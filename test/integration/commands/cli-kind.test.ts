@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { withContext } from '../../../pkg/cluster/named/kubeconfig-text.ts';
+import { withContext } from '../../../pkg/cluster/contexts/kubeconfig-text.ts';
 import { kindScript } from '../../../cmd/cli/kind/install.ts';
 
 const root = temporaryDirectory('kind command-');

@@ -5,7 +5,7 @@ import { version } from '../../../package.json';
 import { defaultGitVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { withContext } from '../../../pkg/cluster/named/kubeconfig-text.ts';
+import { withContext } from '../../../pkg/cluster/contexts/kubeconfig-text.ts';
 
 const root = temporaryDirectory('cli-');
 const [home, state] = [path.join(root, 'home'), path.join(root, 'state')];

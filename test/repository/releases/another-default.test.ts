@@ -11,7 +11,7 @@ import { emulatedVersionFlags, emulatedVersionIn } from '../../../pkg/base/flags
 import { kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
 import { parseOptions } from '../../../pkg/base/options.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
+import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
 import { migrateRecord } from '../../../pkg/cluster/migration/records.ts';
 import { quickFlags, specOfQuickFlags } from '../../../pkg/cluster-model/settings/quick-flags.ts';
 import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';

@@ -28,7 +28,7 @@ test('only the state package names an entry of a state directory', () => {
 
 test("only one module chooses code by a driver's name", () => {
   const comparison = /(driver|driver\.name) [!=]== '(namespaces|docker|vagrant)'|case '(docker|vagrant)'/;
-  expect(filesWith(comparison)).toEqual(['pkg/cluster/backends/drivers.ts']);
+  expect(filesWith(comparison)).toEqual(['pkg/cluster/drivers/drivers.ts']);
 });
 
 test("only one module knows the layout of a node's disk", () => {
@@ -43,7 +43,7 @@ test("only one module knows the layout of a node's disk", () => {
 test('the operations on a cluster leave it to the back end to ask whether it is quick', () => {
   const question = /\bisQuick\b|\bquick(\)| [!=]==| \?| &&| \|\|)|instanceof NamespaceDriver/;
   const operations =
-    /^pkg\/(builder|images|cluster\/(backends|bootstrap|checkpoint|operations|quick|shutdown|upgrade))\//;
+    /^pkg\/(builder|images|cluster\/(drivers\/namespaces\/backend|checkpoint|modes|operations|readiness))\//;
   const askingFiles = filesWith(question).filter((file) => operations.test(file));
-  expect(askingFiles).toEqual(['pkg/cluster/backends/namespaces-backend.ts']);
+  expect(askingFiles).toEqual(['pkg/cluster/drivers/namespaces/backend/namespaces-backend.ts']);
 });

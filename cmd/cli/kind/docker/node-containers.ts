@@ -12,7 +12,7 @@ import {
   type NodeSpec,
 } from '../../../../pkg/cluster-model/contracts/topology.ts';
 import { hostPidOfNode, nodePids, sandboxPathsOf } from '../../../../pkg/host/sandbox-process.ts';
-import type { LocalCluster } from '../../../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { LocalCluster } from '../../../../pkg/cluster/cluster.ts';
 import { plannedNodes } from '../../../../pkg/cluster-model/settings/resolve.ts';
 import type { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';

@@ -1,6 +1,6 @@
 /** `docker stop`, `kill`, `start`, `restart`, `pause` and `unpause` for nodes. */
 import { OptionError } from '../../../../pkg/base/option-error.ts';
-import type { LocalCluster } from '../../../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { LocalCluster } from '../../../../pkg/cluster/cluster.ts';
 import {
   setNodePaused,
   powerOnNodes,

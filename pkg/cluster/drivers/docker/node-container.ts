@@ -1,5 +1,6 @@
 import type { HostConfig } from 'dockerode';
 import type { EngineFacts } from './engine.ts';
+import { engineHostName } from '../../../cluster-model/contracts/topology.ts';
 
 /**
  * The permissions that a node's container needs for its own mounts, cgroups and iptables, and that its pods may ask
@@ -16,9 +17,6 @@ export const nodeContainer = {
   },
 } as const;
 
-/** The name by which containers reach the host. */
-export const hostName = 'host.docker.internal';
-
 /** The part of a node's HostConfig that depends on the engine. */
 export function engineSettings({ product, version, isRootless, reachesHostLoopback }: EngineFacts): HostConfig {
   return {
@@ -30,6 +28,6 @@ export function engineSettings({ product, version, isRootless, reachesHostLoopba
     // Podman ignores device rules in Docker's API, and limits a container to 2048 threads by default.
     ...(product === 'Podman' && { Privileged: true, PidsLimit: -1 }),
     // The other engines define this name by themselves.
-    ...(product === 'Docker' && !reachesHostLoopback && { ExtraHosts: [`${hostName}:host-gateway`] }),
+    ...(product === 'Docker' && !reachesHostLoopback && { ExtraHosts: [`${engineHostName}:host-gateway`] }),
   };
 }

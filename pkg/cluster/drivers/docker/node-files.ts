@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { allRanges, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
-import { hostNames } from '../../../cluster-model/contracts/topology.ts';
+import { hostNames, engineHostName } from '../../../cluster-model/contracts/topology.ts';
 import type { NetworkSettings, RegistryMirror } from '../../../cluster-model/config/cluster-settings.ts';
 import { hostCaBundle } from '../../../images/outbound/host-cas.ts';
 import { hostnameOf, isLoopback, proxyVariables } from '../../../images/outbound/host-proxy.ts';
@@ -9,7 +9,6 @@ import { hostsFiles, mirrorApi } from '../../../images/outbound/hosts-files.ts';
 import { loginAdvice, loginAdviceFile, nodeDockerConfig } from '../../../images/outbound/node-logins.ts';
 import type { ContainerFile } from './container-files.ts';
 import type { EngineFacts } from './engine.ts';
-import { hostName } from './node-container.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 
 /** A container that is a node reads it when it boots. */
@@ -40,7 +39,7 @@ export interface NodeSetup {
 /** A mirror on the host's loopback is renamed: in a node, localhost is the node. */
 function reachableMirror(mirror: RegistryMirror): RegistryMirror {
   const url = mirrorApi(mirror);
-  if (isLoopback(hostnameOf(url))) url.hostname = hostName;
+  if (isLoopback(hostnameOf(url))) url.hostname = engineHostName;
   return { registry: mirror.registry, url: url.href };
 }
 
@@ -63,7 +62,7 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
   }));
   const proxies = offline
     ? {}
-    : proxyVariables(env, { noProxy: [...allRanges(ranges), ...noProxy, ...hostNames], hostName });
+    : proxyVariables(env, { noProxy: [...allRanges(ranges), ...noProxy, ...hostNames], hostName: engineHostName });
   const own = `http://${registryAddress}:${imagesPort}`;
   const hosts = hostsFiles({ own, mirrors: [...local, ...remote], offline });
   const cas = await hostCaBundle(env, caFiles);
@@ -76,13 +75,13 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
     COXSWAIN_SERVICE_CIDR: ranges.services.join(),
     COXSWAIN_LOOPBACK_PORTS: (network.hostLoopbackPorts ?? []).join(),
     COXSWAIN_LOCAL_REGISTRY: port === undefined ? '' : '1',
-    COXSWAIN_HOST_LOOPBACK: engine.reachesHostLoopback ? hostName : '',
+    COXSWAIN_HOST_LOOPBACK: engine.reachesHostLoopback ? engineHostName : '',
     // containerd reads its CAs only when it starts.
     COXSWAIN_CA_DIGEST: createHash('sha256').update(cas).digest('hex'),
   };
   const bootSettings = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}\n`);
   const usesHost = [proxies['HTTP_PROXY'], proxies['HTTPS_PROXY'], ...remote.map(({ url }) => url)].some((url) =>
-    url?.includes(hostName),
+    url?.includes(engineHostName),
   );
   return {
     files: [
@@ -98,7 +97,7 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
     ],
     warnings:
       usesHost && !engine.reachesHostLoopback
-        ? [`nodes cannot reach localhost: a proxy or mirror there must also listen on the address of ${hostName}`]
+        ? [`nodes cannot reach localhost: a proxy or mirror there must also listen on the address of ${engineHostName}`]
         : [],
   };
 }

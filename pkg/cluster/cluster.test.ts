@@ -1,0 +1,97 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import type { BackendContext, ClusterBackend } from './drivers/backend.ts';
+import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
+import type { CompleteSpec } from '../cluster-model/settings/cluster-spec.ts';
+import { plannedNodes } from '../cluster-model/settings/resolve.ts';
+import { layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../cluster-model/state/layout.ts';
+import { fakeBackend, quietHost, startedCluster } from './testing/fake-backend.ts';
+import { FakeNode } from './testing/fake-node.ts';
+import { LocalCluster } from './cluster.ts';
+
+let directory = '';
+const states = new Map<string, 'running' | 'stopped'>();
+
+beforeEach(() => {
+  directory = mkdtempSync(`${tmpdir()}/local-cluster-`);
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+function hostWith(overrides: (context: BackendContext) => Partial<ClusterBackend>) {
+  return quietHost((context) => ({ ...fakeBackend(context, states), ...overrides(context) }));
+}
+
+test('a creation that failed before kubeadm wrote its manifests resumes with other ranges', async () => {
+  const spec = { driver: 'namespaces', podNetworkCidr: '10.1.0.0/16' } as const;
+  await stateFiles.record.write(directory, { version: 1, isComplete: false, spec });
+  await sandboxFiles.nodeList.write(sandboxOf(directory), plannedNodes(spec));
+  const host = hostWith((context) => ({ status: () => new NamespacesBackend(context).status() }));
+  const running = await new LocalCluster(directory, host).start({}, { podNetworkCidr: '10.2.0.0/16' });
+  expect(running.spec.podNetworkCidr).toBe('10.2.0.0/16');
+});
+
+test('a reset keeps the later version of a snapshot that only the back end can see', async () => {
+  const requested: unknown[] = [];
+  const host = hostWith((context) => ({
+    start: async ({ changes }) => {
+      requested.push(changes.kubernetesVersion);
+      return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
+    },
+  }));
+  const spec = { driver: 'docker', kubernetesVersion: '1.36' } as const;
+  await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
+  states.set(directory, 'running');
+  const cluster = new LocalCluster(directory, host);
+  await cluster.reset();
+  expect(requested).toEqual([undefined]);
+  expect(cluster.spec.kubernetesVersion).toBe('1.37');
+  await new LocalCluster(directory, host, { kubernetesVersion: '1.36' }).reset();
+  expect(cluster.spec.kubernetesVersion).toBe('1.36');
+});
+
+test('images can be loaded for the next cluster of a directory that has built its images', async () => {
+  const cluster = new LocalCluster(
+    directory,
+    hostWith(() => ({})),
+  );
+  await expect(cluster.load(['a.tar'])).rejects.toThrow('no cluster is up');
+  mkdirSync(layoutOf(directory), { recursive: true });
+  await expect(cluster.load(['a.tar'])).resolves.toEqual([]);
+  states.set(directory, 'stopped');
+  await expect(cluster.load(['a.tar'])).rejects.toThrow('the cluster is not running');
+});
+
+test('the flags describe a Vagrant cluster of release 1.36.0, which has no record', async () => {
+  const opened: CompleteSpec[] = [];
+  const host = hostWith(({ spec }) => {
+    opened.push(spec);
+    return {};
+  });
+  const cluster = new LocalCluster(directory, host, { driver: 'vagrant', vagrantNetwork: '192.168.56' });
+  await cluster.status();
+  await cluster.delete();
+  expect(opened.map(({ vagrantNetwork }) => vagrantNetwork)).toEqual(['192.168.56', '192.168.56']);
+});
+
+test('an upgrade applies the settings of its command', async () => {
+  const upgraded: boolean[] = [];
+  const host = hostWith(({ spec }) => ({ upgrade: async () => void upgraded.push(spec.offline) }));
+  await new LocalCluster(directory, host).start({}, { offline: false });
+  await new LocalCluster(directory, host, { offline: true }).upgrade();
+  expect(upgraded).toEqual([true]);
+  expect(new LocalCluster(directory, host).spec.offline).toBe(true);
+});
+
+test('a deletion with a time limit stops only the pods that can write to the host, and prints nothing', async () => {
+  for (const readOnly of [true, false]) {
+    const node = new FakeNode('m-k8s', () => ({ code: 1 }));
+    const stop = jest.fn();
+    const print = jest.fn();
+    const host = hostWith(() => ({ stop, status: async () => ({ state: 'running', nodes: [node] }) }));
+    const spec = { driver: 'namespaces', mounts: [{ hostPath: directory, nodePath: '/src', readOnly }] } as const;
+    await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
+    await new LocalCluster(directory, { ...host, print }).delete({ podsMsMax: 5_000 });
+    expect(node.commands).toEqual(readOnly ? [] : ['coxswain cluster stop-pods']);
+    expect([stop.mock.calls, print.mock.calls]).toEqual([[], []]);
+  }
+});

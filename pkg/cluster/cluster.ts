@@ -1,0 +1,439 @@
+import { existsSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { must } from '../base/assert.ts';
+import { SystemClock } from '../base/clock.ts';
+import { attempt, errorMessage } from '../base/errors.ts';
+import { OptionError } from '../base/option-error.ts';
+import { shellArgument } from '../base/shell/quote.ts';
+import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
+import { requireCheckpointName, type CheckpointAction } from './checkpoint/contracts.ts';
+import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
+import { Progress } from '../cluster-model/contracts/progress.ts';
+import { hostnameOfNode } from '../cluster-model/contracts/topology.ts';
+import type { DriverFeature } from '../cluster-model/contracts/driver-features.ts';
+import type { DownOptions, StopOptions } from '../cluster-model/contracts/node.ts';
+import type { SnapshotOptions } from '../cluster-model/contracts/workload-cluster.ts';
+import { freePort } from '../host/free-port.ts';
+import { removeGitIgnore } from '../host/git-ignore.ts';
+import { protectStateDirectory } from '../host/private-state.ts';
+import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
+import { driverOfFiles, migrateRecord, recordOfSandbox } from './migration/records.ts';
+import {
+  differingSettings,
+  hasSetting,
+  settingsWith,
+  withChanges,
+  type ClusterSpec,
+  type CompleteSpec,
+} from '../cluster-model/settings/cluster-spec.ts';
+import { completeSpec } from '../cluster-model/settings/resolve.ts';
+import { type ShutdownResult, throwIfInterrupted } from './modes/shutdown/shut-down.ts';
+import { stopWorkloads } from './modes/shutdown/stop-workloads.ts';
+import { forkedMounts } from './saved/forked-mounts.ts';
+import { observeCluster } from './observe.ts';
+import { planCluster, type ClusterRequest } from './plan.ts';
+import {
+  type ClusterHost,
+  type SaveResult,
+  type ClusterBackend,
+  type ClusterStatus,
+  type StartedCluster,
+  type Versions,
+  writesToHost,
+} from './drivers/backend.ts';
+import { withClusterLock } from '../cluster-model/state/cluster-lock.ts';
+import type { ClusterRecord, StoredRecord } from '../cluster-model/state/formats.ts';
+import { withoutGonePaths } from '../host/host-paths.ts';
+import { stateFiles, kubeconfigOf, layoutOf } from '../cluster-model/state/layout.ts';
+import { currentSpec, hasCluster, hasRecord, writeRecord } from '../cluster-model/state/cluster-record.ts';
+import { reportFullDisk } from '../cluster-model/state/disk-full.ts';
+import { profiles } from '../cluster-model/settings/profiles.ts';
+import { isOfflineEnvironment, type HostMount } from '../cluster-model/config/cluster-settings.ts';
+import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
+import type { RemovedImage } from '../images/image-manager.ts';
+import type { ListedImage } from '../images/list-images.ts';
+import type { LoadedImage } from '../images/load-images.ts';
+import type { PrunedImages } from '../images/retention/unused-images.ts';
+import { runPlan } from './start.ts';
+
+export type StartOptions = Partial<
+  Pick<
+    ClusterRequest,
+    | 'profile'
+    | 'from'
+    | 'source'
+    | 'inherited'
+    | 'fallback'
+    | 'hasImages'
+    | 'reservedPorts'
+    | 'cleansUp'
+    | 'owner'
+    | 'recoversEtcd'
+  >
+>;
+
+export interface DeleteOptions extends StopOptions, Pick<DownOptions, 'keepsSharedImages'> {
+  /** Gives the pods only this long to exit, and reports nothing about them. */
+  readonly podsMsMax?: number;
+  /** Runs while the record still exists, so that a repeated deletion completes it. */
+  readonly afterNodes?: () => Promise<void>;
+}
+
+export interface RunningCluster extends Pick<StartedCluster, 'nodes' | 'dashboardUrl' | 'notice'> {
+  readonly stateDirectory: string;
+  readonly backend: ClusterBackend;
+  readonly spec: CompleteSpec;
+  /** The state of the cluster before this start. */
+  readonly foundState: ClusterStatus['state'];
+}
+
+/** Fails before the cluster is copied, which can take minutes. */
+function requireWritable(file: string): void {
+  const directory = path.dirname(file);
+  if (!existsSync(directory))
+    throw new ClusterError(
+      'bad-file',
+      `${directory} does not exist`,
+      `create it with "mkdir -p ${shellArgument(directory)}", or choose another path`,
+    );
+  if (existsSync(file) && !statSync(file).isFile())
+    throw new ClusterError('bad-file', `${file} is not a file`, 'specify the path of a regular file');
+}
+
+async function stopPodsWithin(limitMs: number, backend: ClusterBackend, { bundle }: ClusterHost): Promise<void> {
+  const nodes = (await backend.status()).nodes.filter(({ isUp }) => isUp);
+  const print = (): void => undefined;
+  const options = { bundle, print, progress: new Progress(print), clock: new SystemClock() };
+  await stopWorkloads(nodes, options, AbortSignal.timeout(limitMs));
+}
+
+/**
+ * The cluster in one state directory. The CLI and `startCluster()` work through it. Methods that change the cluster take
+ * its lock.
+ */
+export class LocalCluster {
+  readonly stateDirectory: string;
+  readonly #host: ClusterHost;
+  readonly #requested: ClusterSpec;
+  #isLocked = false;
+
+  /** `requested` holds the settings of this command. They override the stored settings. */
+  constructor(stateDirectory: string, host: ClusterHost, requested: ClusterSpec = {}) {
+    this.stateDirectory = stateDirectory;
+    this.#host = host;
+    this.#requested = requested;
+  }
+
+  get kubeconfigFile(): string {
+    return kubeconfigOf(this.stateDirectory);
+  }
+
+  /** The stored record, unless it belongs to another driver: each driver can have a cluster in the same directory. */
+  get #storedRecord(): StoredRecord | undefined {
+    const { driver } = this.#requested;
+    const isRequested = (record?: StoredRecord): boolean => driver === undefined || record?.spec.driver === driver;
+    const own = stateFiles.record.read(this.stateDirectory);
+    if (own !== undefined && isRequested(own)) return own;
+    const recovered = recordOfSandbox(this.stateDirectory);
+    return isRequested(recovered) ? recovered : undefined;
+  }
+
+  /** Whether the directory has a cluster, and whether its creation has finished. It migrates nothing. */
+  get creation(): 'none' | 'incomplete' | 'complete' {
+    const record = this.#storedRecord;
+    if (record === undefined) return 'none';
+    return record.isComplete ? 'complete' : 'incomplete';
+  }
+
+  /** Migrates the record of release 2.2.0 or older. The first command that changes the cluster stores the result. */
+  get record(): ClusterRecord | undefined {
+    const stored = this.#storedRecord;
+    return stored && migrateRecord(this.stateDirectory, stored);
+  }
+
+  get versions(): Versions {
+    const { spec, upgradingTo } = this.record ?? {};
+    return { kubernetesVersion: spec?.kubernetesVersion, upgradingTo };
+  }
+
+  /** The settings of the cluster as it is recorded. Without a record, those of this command. */
+  get spec(): CompleteSpec {
+    const isOffline = isOfflineEnvironment(this.#host.env);
+    const { record } = this;
+    if (record !== undefined) return currentSpec(record, isOffline);
+    return completeSpec(withChanges({ offline: isOffline }, this.#requested));
+  }
+
+  /** Returns the cluster's back end, for an operation that does not start it. */
+  open(spec = this.spec): Promise<ClusterBackend> {
+    if (hasCluster(this.stateDirectory)) protectStateDirectory(this.stateDirectory);
+    const versions = {
+      read: (): Versions => this.versions,
+      write: async ({ kubernetesVersion, upgradingTo }: Versions): Promise<void> => {
+        const { record } = this;
+        if (record?.isComplete !== true) return;
+        const changed = withChanges(record.spec, { kubernetesVersion });
+        await writeRecord(this.stateDirectory, { ...record, spec: changed, upgradingTo });
+      },
+    };
+    return this.#host.backendOf({ stateDirectory: this.stateDirectory, spec, host: this.#host, versions });
+  }
+
+  async status(): Promise<ClusterStatus> {
+    return (await this.open()).status();
+  }
+
+  /**
+   * Runs `work` while no other command changes the cluster. Calls can be nested. With `isShared`, other commands that
+   * change only images can run at the same time.
+   */
+  async locked<T>(work: () => Promise<T>, { isShared = false } = {}): Promise<T> {
+    if (this.#isLocked) return work();
+    const existed = existsSync(this.stateDirectory);
+    const onWait = (pid: number): void => this.#host.print(`Waiting for another command on this cluster (pid ${pid})`);
+    const holding = (): Promise<T> => {
+      if (isShared) return work();
+      this.#isLocked = true;
+      return work().finally(() => (this.#isLocked = false));
+    };
+    try {
+      return await reportFullDisk(
+        this.stateDirectory,
+        withClusterLock(this.stateDirectory, onWait, holding, { signal: this.#host.signal, isShared }),
+      );
+    } finally {
+      if (!existed) await removeEmpty(this.stateDirectory);
+    }
+  }
+
+  /** Creates the cluster, or starts and repairs an existing one, and returns when every node is Ready. */
+  start(options: StartOptions = {}, changes: ClusterSpec = {}): Promise<RunningCluster> {
+    return this.locked(() => this.#run(options.source === undefined ? 'start' : 'fork', changes, options));
+  }
+
+  /** Restores the initial state: the snapshot that the cluster was created from, or an empty cluster. */
+  reset({ force = false } = {}): Promise<RunningCluster> {
+    return this.locked(() => this.#run('reset', {}, { force }));
+  }
+
+  async #run(
+    action: ClusterRequest['action'],
+    given: ClusterSpec,
+    options: StartOptions & Pick<ClusterRequest, 'force'>,
+  ): Promise<RunningCluster> {
+    const { record, stateDirectory } = this;
+    const host = this.#host;
+    const changes = withChanges(this.#requested, given);
+    const request = { profile: profiles.library, ...options, action, changes };
+    const present = await this.open(withChanges(record?.spec ?? completeSpec({}), { driver: changes.driver }));
+    if (action === 'reset') present.require('reset');
+    const observed = await observeCluster(stateDirectory, await present.status(), record, request, host.env);
+    const plan = planCluster(record, request, observed);
+    const backend = await this.open(plan.spec);
+    const run = { stateDirectory, plan, request, observed, backend, host };
+    const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.remove());
+    if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
+    // A cluster whose containers were removed still has its record, and its data.
+    const foundState = observed.state === 'none' && plan.existing !== undefined ? 'stopped' : observed.state;
+    return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice, foundState };
+  }
+
+  /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
+  stop({ force = false } = {}): Promise<ShutdownResult> {
+    return this.locked(async () => (await this.open(this.#survivingSpec)).stop(force));
+  }
+
+  /** Like `spec`, but it survives damaged files. Without a usable record, the files show which driver it was. */
+  get #survivingSpec(): CompleteSpec {
+    const { stateDirectory } = this;
+    const stored = stateFiles.record.readUnlessDamaged(stateDirectory)?.spec;
+    const driver = this.#requested.driver ?? stored?.driver ?? driverOfFiles(stateDirectory);
+    const recorded = attempt(() => this.record?.spec) ?? stored;
+    return completeSpec(
+      recorded !== undefined && recorded.driver === driver ? recorded : { ...this.#requested, driver },
+    );
+  }
+
+  /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
+  async delete(options: DeleteOptions = {}): Promise<void> {
+    const { purge = false, force = false, keepsSharedImages, podsMsMax, afterNodes } = options;
+    const { stateDirectory } = this;
+    await this.locked(async () => {
+      await checkRemovable(stateDirectory, purge ? 'everything' : 'nodes');
+      const own = stateFiles.record.readUnlessDamaged(stateDirectory);
+      const spec = this.#survivingSpec;
+      const backend = await this.open(spec);
+      // Neither a full disk nor a damaged file may keep the cluster from being deleted.
+      const warn = (err: unknown): void => this.#host.print(`Warning: cannot stop the pods: ${errorMessage(err)}`);
+      if (own?.isComplete === true && writesToHost(spec) && !force)
+        await (podsMsMax === undefined
+          ? backend.stop(false).then(throwIfInterrupted, warn)
+          : stopPodsWithin(podsMsMax, backend, this.#host).catch(warn));
+      await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
+      await afterNodes?.();
+      if (purge) {
+        await removeKubeconfig(stateDirectory);
+        await removeGitIgnore(stateDirectory);
+      }
+      if (own === undefined || own.spec.driver === spec.driver) await removeRecord(stateDirectory);
+    });
+    if (purge) await removeEmpty(stateDirectory);
+  }
+
+  /** Removes the nodes and all of the cluster's files. Images in the user's cache and in Docker are kept. */
+  async remove(options: DeleteOptions = {}): Promise<void> {
+    const { stateDirectory } = this;
+    if (hasRecord(stateDirectory) || driverOfFiles(stateDirectory) !== undefined)
+      await this.delete({ ...options, purge: true, keepsSharedImages: true });
+    await removeClusterFiles(stateDirectory, 'everything');
+  }
+
+  /** Returns the back end of a running cluster that has a feature. */
+  async #running(feature: DriverFeature): Promise<ClusterStatus & { readonly backend: ClusterBackend }> {
+    const backend = await this.open();
+    backend.require(feature);
+    const status = await backend.status();
+    // Images can be loaded in advance, for the nodes that the directory will get.
+    const needsNodes = (feature !== 'load' && feature !== 'image') || !existsSync(layoutOf(this.stateDirectory));
+    if (status.state === 'none' && needsNodes)
+      throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
+    if (status.state === 'stopped')
+      throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
+    return { ...status, backend };
+  }
+
+  /** Upgrades a running cluster to this release, and to a Kubernetes version if one is given or a change is unfinished. */
+  upgrade(kubernetesVersion = this.#requested.kubernetesVersion): Promise<void> {
+    return this.locked(async () => {
+      const wanted = kubernetesVersion ?? this.record?.upgradingTo;
+      const { backend } = await this.#running(wanted === undefined ? 'upgrade' : 'upgrade --kubernetes-version');
+      // "make upgrade" accepts the settings of "make up".
+      const changes = { ...settingsWith(this.#requested, 'isChangeable'), kubernetesVersion: undefined };
+      if (differingSettings(changes, this.spec).length > 0) return (await this.start()).backend.upgrade(wanted);
+      for (const warning of await backend.check()) this.#host.print(`Warning: ${warning}`);
+      await backend.upgrade(wanted);
+    });
+  }
+
+  #withImages<T>(feature: DriverFeature, use: (backend: ClusterBackend) => Promise<T>): Promise<T> {
+    return this.locked(async () => use((await this.#running(feature)).backend), { isShared: true });
+  }
+
+  /** Copies images to every node, and to nodes that are added later. Stopped nodes would keep their old images. */
+  load(sources: readonly string[]): Promise<readonly LoadedImage[]> {
+    const { progress } = this.#host;
+    return this.#withImages('load', (backend) =>
+      progress.loggedPhase('images loaded', (detail) => backend.load(sources, detail)),
+    );
+  }
+
+  listImages(): Promise<readonly ListedImage[]> {
+    return this.#withImages('image', (backend) => backend.listImages());
+  }
+
+  tagImage(reference: string, newName: string): Promise<LoadedImage> {
+    const { progress } = this.#host;
+    return this.#withImages('image', (backend) =>
+      progress.loggedPhase('image tagged', (detail) => backend.tagImage(reference, newName, detail)),
+    );
+  }
+
+  removeImages(references: readonly string[], { force = false } = {}): Promise<readonly RemovedImage[]> {
+    const { progress } = this.#host;
+    return this.#withImages('image', (backend) =>
+      progress.loggedPhase('images removed', (detail) => backend.removeImages(references, force, detail)),
+    );
+  }
+
+  pruneImages(cacheBytesMax: number): Promise<PrunedImages> {
+    const { progress } = this.#host;
+    return this.#withImages('image', (backend) =>
+      progress.loggedPhase('unused images', (detail) => backend.pruneImages(cacheBytesMax, detail)),
+    );
+  }
+
+  /** Builds a Dockerfile, and loads the image. Only the load takes the lock. */
+  async build(request: BuildRequest): Promise<BuiltImage> {
+    const { backend } = await this.#running('image build');
+    const building = must(
+      backend.build?.(request, (layout) => this.load([layout])),
+      'a back end with this feature builds',
+    );
+    return reportFullDisk(this.stateDirectory, building);
+  }
+
+  save(file: string): Promise<SaveResult> {
+    return this.locked(async () => {
+      const backend = await this.#openForCopy('save');
+      requireWritable(file);
+      return backend.save(file);
+    });
+  }
+
+  /** Records the objects and volumes of the running cluster. It replaces a checkpoint with the same name. */
+  checkpoint(name: string, { restartPods = false }: SnapshotOptions = {}): Promise<void> {
+    return this.#withCheckpoint(restartPods ? 'take and restart pods' : 'take', name);
+  }
+
+  /** Returns to a checkpoint without restarting the nodes, and resolves when what was ready is ready again. */
+  rollback(name: string): Promise<void> {
+    return this.#withCheckpoint('roll back', name);
+  }
+
+  deleteCheckpoint(name: string): Promise<void> {
+    return this.#withCheckpoint('delete', name);
+  }
+
+  async #withCheckpoint(action: CheckpointAction, name: string): Promise<void> {
+    requireCheckpointName(name);
+    await this.locked(async () => {
+      const backend = await this.#openForCopy(action === 'roll back' ? 'rollback' : 'checkpoint');
+      await must(backend.checkpoint?.(action, name), 'a back end with this feature has checkpoints');
+    });
+  }
+
+  /** A snapshot has all nodes, and one Kubernetes version. */
+  async #openForCopy(feature: DriverFeature): Promise<ClusterBackend> {
+    const upgradingTo = this.record?.upgradingTo;
+    if (upgradingTo !== undefined) {
+      const problem = `the change to Kubernetes ${upgradingTo} is unfinished`;
+      throw new ClusterError('command-failed', problem, 'run "coxswain upgrade" to resume it');
+    }
+    const { backend, nodes } = await this.#running(feature);
+    const off = nodes.filter(({ isUp }) => !isUp).map(hostnameOfNode);
+    if (off.length === 0) return backend;
+    const problem = `not all nodes are running: ${off.join(', ')}`;
+    throw new ClusterError('not-up', problem, 'run "coxswain start", then repeat the command');
+  }
+
+  /** Locks this running cluster while `create` starts a copy of it with the given settings and options. */
+  fork<T>(
+    create: (spec: ClusterSpec, options: StartOptions) => Promise<T>,
+    requestedMounts: readonly HostMount[] | undefined = this.#requested.mounts,
+  ): Promise<T> {
+    return this.locked(async () => {
+      const source = await this.#openForCopy('fork');
+      const record = must(this.record, 'a cluster that can be forked has a record');
+      const ofSource = { ...this.#requested, apiPort: undefined, offline: undefined, mounts: undefined };
+      const [differing] = differingSettings(ofSource, record.spec).filter(({ name }) => hasSetting(record.spec, name));
+      if (differing !== undefined) {
+        throw new OptionError(`${differing.label}: a fork takes this setting from its source; omit it`);
+      }
+      const { spec, warnings } = withoutGonePaths(record.spec, this.stateDirectory);
+      const { mounts, notices } = forkedMounts(spec, requestedMounts);
+      for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
+      for (const notice of notices) this.#host.print(notice);
+      const inherited = {
+        ...settingsWith(spec, 'isForked'),
+        mounts,
+        offline: record.followsOfflineVariable === true ? undefined : spec.offline,
+      };
+      const own = {
+        driver: spec.driver,
+        registryPort: spec.registryPort && (await freePort()),
+        mounts: requestedMounts && mounts,
+      };
+      return create(own, { source, inherited });
+    });
+  }
+}

@@ -1,0 +1,91 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
+import type { ClusterBackend } from './drivers/backend.ts';
+import { openBackend } from './drivers/drivers.ts';
+import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
+import { removeLeftovers } from '../host/removal.ts';
+import { NamedClusters } from './clusters.ts';
+import { plannedNodes } from '../cluster-model/settings/resolve.ts';
+import { finishReset } from './saved/open-cluster.ts';
+import { fakeBackend, quietHost } from './testing/fake-backend.ts';
+
+// The host's cgroups and kernel modules are not part of these tests.
+jest.mock('./drivers/namespaces/boot.ts', () => ({ killSandbox: jest.fn(), cleanUpSandbox: jest.fn() }));
+
+const spec = { driver: 'namespaces', quick: true, offline: true } as const;
+const files: Readonly<Record<string, string>> = {
+  'coxswain-cluster.json': JSON.stringify({ version: 1, isComplete: true, spec }),
+  kubeconfig: 'server: https://127.0.0.1:7443\nuser: admin@embedded\n',
+  'lab/machines.json': JSON.stringify(plannedNodes(spec)),
+  'lab/quick.json': '[]',
+  'lab/host-port': '7443',
+  'lab/cgroup': 'none',
+  'lab/nodes/m-k8s/srv/data': 'old',
+  'bin/coxswain.cjs': 'bundle',
+  'bin/crun-rootless': 'script',
+};
+
+let home = '';
+const inCluster = (name: string): string => path.join(home, 'coxswain/clusters/dev', name);
+const clustersWith = (backendOf: Parameters<typeof quietHost>[0] = openBackend): NamedClusters =>
+  new NamedClusters(quietHost(backendOf, { env: { HOME: home, XDG_STATE_HOME: home } }));
+
+function write(name: string, text: string): void {
+  mkdirSync(path.dirname(inCluster(name)), { recursive: true });
+  writeFileSync(inCluster(name), text);
+}
+
+beforeEach(() => {
+  home = temporaryDirectory('damaged-files-');
+  for (const [name, text] of Object.entries(files)) write(name, text);
+});
+
+describe.each([
+  ['lost', (name: string) => rmSync(inCluster(name))],
+  ['filled with zeros', (name: string) => write(name, '\0\0\0')],
+])('with a file that is %s', (_, damage) => {
+  test.each(Object.keys(files))('%s: the cluster is listed, stops and is deleted', async (name) => {
+    damage(name);
+    const clusters = clustersWith();
+    expect(await clusters.list()).toMatchObject([{ name: 'dev' }]);
+    await clusters.get('dev').stop({ force: true });
+    expect([await clusters.delete('dev'), existsSync(inCluster(''))]).toEqual([true, false]);
+  });
+
+  test.each(['lab/machines.json', 'lab/quick.json'])('%s: a start names it, and boots nothing', async (name) => {
+    damage(name);
+    const start = jest.spyOn(NamespacesBackend.prototype, 'start').mockRejectedValue(new Error('booted'));
+    await expect(
+      clustersWith()
+        .start('dev')
+        .finally(() => start.mockRestore()),
+    ).rejects.toThrow(inCluster(name));
+  });
+});
+
+test('a cluster with a writable mount is deleted even if it cannot stop its pods', async () => {
+  const mounts = [{ hostPath: home, containerPath: '/data', readOnly: false }];
+  write('coxswain-cluster.json', JSON.stringify({ version: 1, isComplete: true, spec: { ...spec, mounts } }));
+  const stop = jest.fn<ReturnType<ClusterBackend['stop']>, []>().mockRejectedValue(new Error('ENOSPC'));
+  await clustersWith((context) => ({ ...fakeBackend(context, new Map()), stop })).delete('dev');
+  expect([stop.mock.calls.length, existsSync(inCluster(''))]).toEqual([1, false]);
+});
+
+test('a save names a damaged root filesystem', async () => {
+  const backend = await clustersWith().get('dev').open();
+  await expect(backend.save(inCluster('a.tar'))).rejects.toThrow(/root filesystem .* is damaged/);
+});
+
+test.each([
+  ['before', ['nodes', 'nodes.new'], 'nodes'],
+  ['between', ['nodes.former', 'nodes.new'], 'nodes.new'],
+  ['after', ['nodes.former', 'nodes'], 'nodes'],
+])('a reset that was interrupted %s its renames leaves whole disks, and nothing else', async (_, present, kept) => {
+  rmSync(inCluster('lab/nodes'), { recursive: true });
+  for (const name of [...present, 'saving']) write(`lab/${name}/data`, name);
+  await finishReset(inCluster('lab'));
+  await removeLeftovers(inCluster(''));
+  expect(readdirSync(inCluster('lab')).filter((name) => /^(nodes|saving)/.test(name))).toEqual(['nodes']);
+  expect(readFileSync(inCluster('lab/nodes/data'), 'utf8')).toBe(kept);
+});

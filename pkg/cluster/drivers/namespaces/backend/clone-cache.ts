@@ -1,0 +1,30 @@
+import { mkdir, rename, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { removePath } from '../../../../host/removal.ts';
+import { buildEntries } from '../../../../host/rootfs.ts';
+import { toolboxFor } from '../../../../host/toolbox.ts';
+import { cacheOf } from '../../../../cluster-model/state/layout.ts';
+
+/**
+ * Copies a cluster's cache to `target`, which is missing or a symbolic link. It uses hard links unless the target is on
+ * another file system. So it copies only the build outputs, whose files are replaced and never written to.
+ */
+export async function cloneCache(stateDirectory: string, target: string): Promise<void> {
+  const toolbox = toolboxFor(stateDirectory);
+  const source = cacheOf(stateDirectory);
+  const entries = (await buildEntries(source, 'all')).map((name) => path.join(source, name)).sort();
+  const fresh = `${target}.new-${process.pid}`;
+  const startOver = async (): Promise<void> => {
+    await removePath(fresh);
+    await mkdir(fresh, { mode: 0o700 });
+  };
+
+  await startOver();
+  if ((await toolbox.run(['cp', '-al', '-t', fresh, ...entries])).code !== 0) {
+    await startOver();
+    await toolbox.mustRun(['cp', '-a', '-t', fresh, ...entries]);
+    await toolbox.sync(fresh);
+  }
+  await rm(target, { force: true });
+  await rename(fresh, target);
+}

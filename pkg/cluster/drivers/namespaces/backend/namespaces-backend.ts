@@ -1,0 +1,282 @@
+import { assert } from '../../../../base/assert.ts';
+import type { KubernetesVersion } from '../../../../base/kubernetes-version.ts';
+import { bringUp } from '../../../modes/bring-up.ts';
+import { buildInCluster } from '../../../../builder/build-image.ts';
+import type { BuildRequest, BuiltImage, LoadLayout } from '../../../../builder/build-request.ts';
+import { openDockerEndpoint, type DockerEndpoint } from '../../../../builder/docker-endpoint.ts';
+import { removeFromEngine } from '../../../../builder/prune-cache.ts';
+import type { Progress } from '../../../../cluster-model/contracts/progress.ts';
+import type { CheckpointAction } from '../../../checkpoint/contracts.ts';
+import { ClusterError, notRunningError } from '../../../../cluster-model/contracts/cluster-error.ts';
+import type { DriverFeature } from '../../../../cluster-model/contracts/driver-features.ts';
+import type { DownOptions, ForwardedPort } from '../../../../cluster-model/contracts/node.ts';
+import { hostnameOfNode } from '../../../../cluster-model/contracts/topology.ts';
+import { checkedMounts } from '../host-mounts.ts';
+import { NamespaceDriver, type NamespaceDriverOptions } from '../namespace-driver.ts';
+import { checkNetworkSettings } from '../registry-node-files.ts';
+import { requireMountSources, withoutGonePaths, type UsableSettings } from '../../../../host/host-paths.ts';
+import { stepRunner } from '../../../../host/step-runner.ts';
+import type { ImageManager, RemovedImage } from '../../../../images/image-manager.ts';
+import type { ImageSource } from '../../../../images/sources/image-source.ts';
+import type { ListedImage } from '../../../../images/list-images.ts';
+import type { LoadedImage } from '../../../../images/load-images.ts';
+import type { PrunedImages } from '../../../../images/retention/unused-images.ts';
+import { markLinkedEngine } from '../../../migration/linked-build-engine.ts';
+import { clusterSettingsOf, type CompleteSpec } from '../../../../cluster-model/settings/cluster-spec.ts';
+import { shutDown, type ShutdownResult } from '../../../modes/shutdown/shut-down.ts';
+import { checkSavedVersion } from '../../../saved/open-cluster.ts';
+import { binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../../../../cluster-model/state/layout.ts';
+import type { NamespacesOptions } from './options.ts';
+import { upgradeNodes } from '../../../modes/upgrade/upgrade.ts';
+import type {
+  BackendContext,
+  ClusterBackend,
+  ClusterStatus,
+  SaveResult,
+  StartedCluster,
+  StartRequest,
+} from '../../backend.ts';
+import { kubeadmMode } from '../../../modes/kubeadm/kubeadm-mode.ts';
+import { finishClusterSetup } from '../../../checkpoint/finish-setup.ts';
+import { runCheckpointAction } from './namespaces-checkpoints.ts';
+import { provideDisks } from './namespaces-disks.ts';
+import { namespacesImages } from './namespaces-images.ts';
+import { finishStart, removeSurplusWorkers } from './namespaces-start.ts';
+import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
+import { quickMode } from '../../../modes/quick/quick-mode.ts';
+import { separateBuildEngine } from './repair-forks.ts';
+import { repairFiles, syncFiles } from './sandbox-files.ts';
+import { saveCluster } from './snapshots.ts';
+import {
+  bringUpOptions,
+  finishInterruptedShutdown,
+  moveToVersion,
+  repairNodes,
+  versionsOfNodes,
+} from '../../start-nodes.ts';
+
+type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
+
+const snapshotFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'reset'];
+
+/** Runs a cluster in Linux namespaces, with all of its files in the state directory. */
+export class NamespacesBackend implements ClusterBackend {
+  readonly driver: NamespaceDriver;
+  readonly #context: BackendContext;
+  readonly #usable: UsableSettings<CompleteSpec>;
+  readonly #options: NamespacesOptions;
+  /** Set once this command has started the cluster. */
+  #started: StartedCluster | undefined;
+
+  /** `container` is set for the cluster in the container of the docker back end. */
+  static async open(context: BackendContext, container: ContainerOptions = {}): Promise<NamespacesBackend> {
+    const backend = new NamespacesBackend(context, container);
+    // Another user may look at the cluster, and a full disk must not keep it from being deleted.
+    await backend.driver.replaceFormerScripts().catch(() => undefined);
+    return backend;
+  }
+
+  constructor(context: BackendContext, container: ContainerOptions = {}) {
+    const { stateDirectory, host } = context;
+    this.#usable = withoutGonePaths(context.spec, stateDirectory);
+    const { spec } = this.#usable;
+    this.#context = { ...context, spec };
+    this.driver = new NamespaceDriver({ ...host, ...container, stateDirectory, spec });
+    const mode = spec.quick ? quickMode(this.driver) : kubeadmMode;
+    this.#options = bringUpOptions(this.#context, this.driver, mode);
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { driver } = this;
+    const nodes = driver.nodes();
+    const state = nodes.some(({ isUp }) => isUp) ? 'running' : driver.exists ? 'stopped' : 'none';
+    const exited = state === 'running' ? await driver.network.exitedProcesses() : [];
+    return { state, nodes, holdsApiPort: driver.hasSandbox, dashboardUrl: driver.network.dashboardUrl, exited };
+  }
+
+  publishedPorts(): readonly ForwardedPort[] {
+    return this.driver.network.hostPorts();
+  }
+
+  require(feature: DriverFeature): void {
+    if (this.driver.runtime === 'docker' && snapshotFeatures.includes(feature))
+      throw new ClusterError(
+        'command-failed',
+        `${feature}: not supported with --runtime=docker, because Docker's images cannot be saved`,
+        'create a cluster without --runtime=docker',
+      );
+  }
+
+  async checkSnapshot(file: string, version: KubernetesVersion): Promise<void> {
+    if (!this.driver.exists) await checkSavedVersion(file, version, this.#context.host.bundle);
+  }
+
+  async check(): Promise<readonly string[]> {
+    const { spec, warnings } = this.#usable;
+    requireMountSources(spec);
+    await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
+    const { stateDirectory } = this.#context;
+    checkedMounts(spec.mounts, binOf(stateDirectory));
+    // Without this file, a start would install another cluster on the nodes' disks.
+    const root = sandboxOf(stateDirectory);
+    const record = stateFiles.record.read(stateDirectory);
+    if (record?.isComplete === true && record.spec.driver === spec.driver && sandboxFiles.hostPort.existsIn(root)) {
+      sandboxFiles.nodeList.require(root);
+    }
+    return warnings;
+  }
+
+  async start(request: StartRequest): Promise<StartedCluster> {
+    const cluster = this.#options;
+    const context = this.#context;
+    const { driver, mode } = cluster;
+    const start = { cluster, context, request, wasRunning: request.plan === 'start' && driver.hasSandbox };
+    const etcdRecovery = request.recoversEtcd === true ? { printReport: context.host.print } : undefined;
+    const step = stepRunner(context.stateDirectory, context.host.signal);
+    try {
+      const disks = await step(() => provideDisks(cluster, context, request, () => this.#openSource(request)));
+      const hasImages = disks.hasImages || request.hasImages === true;
+      await step(() => finishInterruptedShutdown(cluster));
+      // Nodes that have disks, such as restored ones, have their keys too.
+      const options = { ...cluster, hasImages, earlyKeyCount: driver.exists ? 0 : mode.earlyKeyCount };
+      const { nodes, notReady } = await bringUp(options, mode.createBootstrap, etcdRecovery);
+      await step(() => removeSurplusWorkers(start, nodes));
+      const versions = await step(() => versionsOfNodes(cluster, context, nodes));
+      await step(() => finishStart(start, nodes));
+
+      const { dashboardUrl, notice } = driver.network;
+      this.#started = { nodes: driver.nodes(), notReady, versions, actual: disks.settings, dashboardUrl, notice };
+      return this.#started;
+    } finally {
+      await driver.finishSharing();
+    }
+  }
+
+  /** Makes the source of a fork ready to be copied, and returns it. */
+  async #openSource({ source }: StartRequest): Promise<NamespacesOptions> {
+    assert(source instanceof NamespacesBackend, 'a fork has the back end of its source');
+    await source.#requireRootfs();
+    await source.images.settle();
+    return source.#options;
+  }
+
+  /** Commands that use the tools of the root filesystem would fail with obscure errors. */
+  async #requireRootfs(): Promise<void> {
+    if (!(await this.driver.hasLostRootfs())) return;
+    const message = `the nodes' root filesystem in ${cacheOf(this.#context.stateDirectory)} is damaged`;
+    throw new ClusterError('bad-file', message, 'run "coxswain start" to build it again');
+  }
+
+  async stop(force: boolean): Promise<ShutdownResult> {
+    const result = await shutDown(this.#options, this.#context.host, force);
+    if (!result.isForced) {
+      await syncFiles(this.#context.stateDirectory);
+    }
+    return result;
+  }
+
+  async delete(options: DownOptions): Promise<void> {
+    await markLinkedEngine(this.#context.stateDirectory).catch(() => undefined);
+    await this.driver.down(options);
+  }
+
+  async save(file: string): Promise<SaveResult> {
+    await this.#requireRootfs();
+    await this.images.settle();
+    return saveCluster(this.#options, file);
+  }
+
+  async checkpoint(action: CheckpointAction, name: string): Promise<void> {
+    const nodes = this.driver.nodes();
+    if (action.startsWith('take') && !nodes.some((node) => node.isPaused)) await finishClusterSetup(this.#options);
+    await runCheckpointAction(nodes, action, name, this.#context.host.progress);
+  }
+
+  async upgrade(version: KubernetesVersion | undefined): Promise<void> {
+    const options = this.#options;
+    if (version === undefined) options.mode.requireLiveUpgrade();
+    if (this.#started === undefined) await repairFiles(options);
+    const started =
+      this.#started ?? (await repairNodes(options, this.#context).finally(() => this.driver.finishSharing()));
+    try {
+      if (version !== undefined) await moveToVersion(options, this.#context, started, version);
+      // A cluster that already had the version may still run another release.
+      if (version === undefined || (await options.mode.needsLiveUpgrade(started.nodes)))
+        await upgradeNodes(options, started.nodes);
+      await separateBuildEngine({ ...this.#context.host, stateDirectory: this.#context.stateDirectory });
+      await syncFiles(this.#context.stateDirectory);
+    } finally {
+      // A quick cluster is brought up again for each version.
+      await this.driver.finishSharing();
+    }
+  }
+
+  /** Stopped nodes would keep their old images, so a change needs all nodes. */
+  #requireAllNodes(): void {
+    const stopped = this.driver.nodes().find(({ isUp }) => !isUp);
+    if (stopped !== undefined) throw notRunningError(hostnameOfNode(stopped));
+  }
+
+  async #imagesForChange(): Promise<ImageManager> {
+    await this.#requireRootfs();
+    this.#requireAllNodes();
+    return this.images;
+  }
+
+  /** The image commands, for the nodes that are running now. */
+  get images(): ImageManager {
+    return namespacesImages(this.#context, this.driver);
+  }
+
+  async load(sources: readonly ImageSource[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    return (await this.#imagesForChange()).load(sources, progress);
+  }
+
+  async build(request: BuildRequest, load: LoadLayout): Promise<BuiltImage> {
+    // What would fail the load is reported before the build.
+    this.#requireAllNodes();
+    const { stateDirectory, host } = this.#context;
+    await separateBuildEngine({ ...host, stateDirectory });
+    const advising = clusterPruneAdvice(stateDirectory);
+    const built = await buildInCluster(request, { ...host, stateDirectory, load }).catch(async (err: unknown) => {
+      // This looks at every file, and the load of a successful build does that anyway.
+      await this.#requireRootfs();
+      throw err;
+    });
+    const advice = await advising;
+    if (advice !== undefined) host.progress.note(advice);
+    return built;
+  }
+
+  async openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
+    const { stateDirectory, host } = this.#context;
+    await separateBuildEngine({ ...host, stateDirectory, progress });
+    return openDockerEndpoint({ ...host, stateDirectory, progress }, cacheBytesMax);
+  }
+
+  listImages(): Promise<readonly ListedImage[]> {
+    return this.images.list();
+  }
+
+  async tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage> {
+    return (await this.#imagesForChange()).tag(reference, newName, progress);
+  }
+
+  async removeImages(
+    references: readonly string[],
+    force: boolean,
+    progress: (detail: string) => void,
+  ): Promise<readonly RemovedImage[]> {
+    return (await this.#imagesForChange()).remove(references, force, progress);
+  }
+
+  async pruneImages(cacheBytesMax: number, progress: (detail: string) => void): Promise<PrunedImages> {
+    const { stateDirectory, host } = this.#context;
+    const images = await this.#imagesForChange();
+    const pruned = await images.prune(() => listUsersForPrune(stateDirectory), progress);
+    progress('updating the build engine');
+    await separateBuildEngine({ ...host, stateDirectory });
+    await removeFromEngine({ ...host, stateDirectory }, pruned.names, cacheBytesMax);
+    return pruned;
+  }
+}

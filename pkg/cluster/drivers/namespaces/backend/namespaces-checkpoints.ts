@@ -1,0 +1,97 @@
+import { must } from '../../../../base/assert.ts';
+import { SystemClock } from '../../../../base/clock.ts';
+import { AgentClient } from '../../../checkpoint/agent/agent-client.ts';
+import { adaptOlderAgent, lacksKubeletCalls } from '../../../checkpoint/agent/older-agent.ts';
+import { agentSocket } from '../../../checkpoint/agent/protocol.ts';
+import type { CheckpointAction, ClusterAgents, NodeCalls } from '../../../checkpoint/contracts.ts';
+import { rollBack } from '../../../checkpoint/roll-back.ts';
+import { deleteCheckpoint, takeCheckpoint } from '../../../checkpoint/take-checkpoint.ts';
+import { controlSocket } from '../../../../cluster-model/config/quick-node.ts';
+import { ClusterError } from '../../../../cluster-model/contracts/cluster-error.ts';
+import type { Progress } from '../../../../cluster-model/contracts/progress.ts';
+import { hostnameOfNode } from '../../../../cluster-model/contracts/topology.ts';
+import type { NamespaceNode } from '../namespace-node.ts';
+import { finishAll } from '../../../../host/in-parallel.ts';
+import { poll } from '../../../../host/poll.ts';
+import { scriptCommand } from '../../../../host/shell-script.ts';
+import { pathExists } from '../../../../cluster-model/state/stored-file.ts';
+
+const agentLog = '/var/log/checkpoint-agent.log';
+/** The agent's shell creates this file when the agent has exited. */
+const agentExitFile = '/run/checkpoint-agent.exited';
+const agentStartMs = 60_000;
+
+function connectToAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
+  return AgentClient.connect(node.pathFromHere(agentSocket), hostnameOfNode(node));
+}
+
+async function startAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
+  const args = node.criSocket === undefined ? [hostnameOfNode(node)] : [hostnameOfNode(node), node.criSocket];
+  await node.exec(scriptCommand('start-checkpoint-agent.sh', [agentLog, agentExitFile, ...args]));
+  const outcome = await poll(
+    async () => (await connectToAgent(node)) ?? pathExists(node.pathFromHere(agentExitFile)),
+    agentStartMs,
+  );
+  return outcome instanceof AgentClient ? outcome : undefined;
+}
+
+async function openSession(node: NamespaceNode): Promise<AgentClient> {
+  const name = hostnameOfNode(node);
+  if (node.isPaused) throw new ClusterError('not-up', `${name} is paused`, 'run "coxswain start"');
+  // On the first node of a quick cluster, the agent is a part of the process that has the objects.
+  const hasBuiltInAgent = pathExists(node.pathFromHere(controlSocket));
+  const client = (await connectToAgent(node)) ?? (hasBuiltInAgent ? undefined : await startAgent(node));
+  if (client !== undefined) return client;
+  throw new ClusterError(
+    'not-up',
+    `${name} does not serve checkpoints: it may be running a release that lacks them`,
+    hasBuiltInAgent ? 'run "coxswain stop" and "coxswain start"' : `run "coxswain upgrade", or read ${agentLog} on it`,
+  );
+}
+
+async function withAgents(
+  nodes: readonly NamespaceNode[],
+  use: (agents: ClusterAgents) => Promise<void>,
+): Promise<void> {
+  const clients = new Map<NamespaceNode, AgentClient>();
+  try {
+    await finishAll(nodes.map(async (node) => clients.set(node, await openSession(node))));
+    const nodeCalls = new Map<string, NodeCalls>();
+    for (const [node, { node: calls }] of clients) {
+      nodeCalls.set(hostnameOfNode(node), (await lacksKubeletCalls(calls)) ? adaptOlderAgent(calls) : calls);
+    }
+    await use({
+      objects: must(nodes[0] && clients.get(nodes[0]), 'a running cluster has a node').objects,
+      nodes: nodeCalls,
+    });
+  } finally {
+    for (const client of clients.values()) client.close();
+  }
+}
+
+export function runCheckpointAction(
+  nodes: readonly NamespaceNode[],
+  action: CheckpointAction,
+  name: string,
+  progress: Progress,
+): Promise<void> {
+  const options = { clock: new SystemClock(), note: (text: string) => progress.note(text) };
+  switch (action) {
+    case 'take':
+    case 'take and restart pods':
+      return progress.loggedPhase('checkpoint taken', (detail) => {
+        detail('copying objects and volumes');
+        return withAgents(nodes, (agents) =>
+          takeCheckpoint(agents, name, { ...options, progress: detail, restartPods: action !== 'take' }),
+        );
+      });
+    case 'roll back':
+      return progress.loggedPhase('rolled back', (detail) =>
+        withAgents(nodes, (agents) => rollBack(agents, name, { ...options, progress: detail })),
+      );
+    case 'delete':
+      return progress.loggedPhase('checkpoint deleted', () =>
+        withAgents(nodes, (agents) => deleteCheckpoint(agents, name)),
+      );
+  }
+}

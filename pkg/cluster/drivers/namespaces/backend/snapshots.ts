@@ -1,0 +1,75 @@
+import { existsSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { ensureImages } from '../../../modes/bring-up.ts';
+import { savedMounts } from '../host-mounts.ts';
+import { findExecutable } from '../../../../host/find-executable.ts';
+import { imagePlaces } from '../../../../images/store/cluster-images.ts';
+import { readReplacedBuilds } from '../../../../images/retention/replaced-builds.ts';
+import { isRoot } from '../../../../host/user-namespace.ts';
+import { currentRootfs } from '../../../../host/rootfs.ts';
+import { settingsWith } from '../../../../cluster-model/settings/cluster-spec.ts';
+import { openCluster, openedManifest } from '../../../saved/open-cluster.ts';
+import { partialName } from '../../../../snapshot/cluster-directory.ts';
+import { copyCluster, packCopy, type ClusterCopy } from '../../../saved/save-cluster.ts';
+import { sandboxFiles, sandboxOf, cacheOf } from '../../../../cluster-model/state/layout.ts';
+import { cloneCache } from './clone-cache.ts';
+import type { NamespacesOptions } from './options.ts';
+import { listClusterImageUsers } from './namespaces-images.ts';
+import type { SaveResult } from '../../backend.ts';
+import { removePath, removePathSync } from '../../../../host/removal.ts';
+
+/** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
+async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) => Promise<T>): Promise<T> {
+  const { stateDirectory, driver, progress } = cluster;
+  const nodes = driver.nodes();
+  await cluster.mode.objectsInMemory?.flush();
+  try {
+    const kubernetesVersion = await cluster.mode.runningVersion(cluster, nodes);
+    // The record of a restored cluster lacks the settings of its origin.
+    const origin = await openedManifest(sandboxOf(stateDirectory));
+    const settings = {
+      createdWith: origin === undefined ? settingsWith(cluster.spec, 'isSaved') : origin.settings,
+      kubernetesVersion,
+      quick: driver.quick,
+      fastTimers: cluster.spec.fastTimers,
+      mounts: savedMounts(sandboxOf(stateDirectory)),
+    };
+    const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
+    const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
+    return await use(await copyCluster(stateDirectory, nodes, progress, settings, users));
+  } finally {
+    await removePath(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
+  }
+}
+
+export function saveCluster(cluster: NamespacesOptions, file: string): Promise<SaveResult> {
+  return withCopy(cluster, async (copy) => ({
+    bytes: await packCopy(copy, file, cluster.progress),
+    pausedMs: copy.pausedMs,
+  }));
+}
+
+/** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
+export function discardSave(stateDirectory: string, file: string): void {
+  rmSync(partialName(file), { force: true });
+  removePathSync(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
+}
+
+/** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */
+export function forkCluster(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
+  return withCopy(source, async (copy) => {
+    const file = path.join(copy.folder, 'fork.tar');
+    const cache = cacheOf(target.stateDirectory);
+    await packCopy(copy, file, source.progress);
+    if (!existsSync(cache)) await cloneCache(source.stateDirectory, cache);
+    await restoreCluster({ ...target, hasImages: true }, file);
+  });
+}
+
+/** Creates stopped nodes from a snapshot. Returns false if the cluster was already restored from that snapshot. */
+export async function restoreCluster(cluster: NamespacesOptions, file: string): Promise<boolean> {
+  // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
+  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
+  if (!canUseHost && !existsSync(currentRootfs(cacheOf(cluster.stateDirectory)))) await ensureImages(cluster);
+  return openCluster(file, cluster.stateDirectory, cluster.driver.hostPort, cluster.progress);
+}

@@ -1,0 +1,42 @@
+import { existsSync, statSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import path from 'node:path';
+import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
+import { makePrivate, protectUserCache } from '../host/private-state.ts';
+import { defaultStateDirectory } from '../cluster-model/state/layout.ts';
+
+/** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
+export function sudoUser(env: Environment): HostUser | undefined {
+  const user = invokingUser(env);
+  return user.ids !== undefined && (env['SUDO_COMMAND'] ?? 'coxswain').includes('coxswain') ? user : undefined;
+}
+
+/**
+ * Returns the effective user's home. `sudo -E` keeps HOME, where root-owned files would break the user's own commands.
+ */
+export function ownHome(env: Environment): string {
+  const [home, { ids }] = [env['HOME'] ?? homedir(), invokingUser(env)];
+  return ids !== undefined && statSync(home, { throwIfNoEntry: false })?.uid === ids.uid ? userInfo().homedir : home;
+}
+
+/** Holds one state directory for each named cluster. The XDG specification says to ignore a relative path. */
+export function clustersDirectory(env: Environment): string {
+  const base = env['XDG_STATE_HOME'] ?? '';
+  return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'state'), 'coxswain', 'clusters');
+}
+
+/** Closes the roots of all named clusters and of the cache, which releases before 2.5.0 left open to other users. */
+export function protectHomeDirectories(env: Environment): void {
+  const clusters = clustersDirectory(env);
+  if (existsSync(clusters)) [path.dirname(clusters), clusters].forEach(makePrivate);
+  protectUserCache(env);
+}
+
+/** The relative path of the default state directory in the working directory, or in the nearest parent that has one. */
+export function nearestStateDirectory(): string | undefined {
+  for (let directory = process.cwd(); ; directory = path.dirname(directory)) {
+    const candidate = path.join(directory, defaultStateDirectory);
+    if (existsSync(candidate)) return path.relative('.', candidate);
+    if (directory === path.dirname(directory)) return undefined;
+  }
+}

@@ -1,0 +1,180 @@
+/** The object that `startCluster()` returns. */
+import { randomBytes } from 'node:crypto';
+import path from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import { recordCluster } from '../../recording/record-on-failure.ts';
+import { noteCluster } from '../../recording/running-tests.ts';
+import type { ClusterHost } from '../drivers/backend.ts';
+import { readLibraryBuild } from '../../builder/library-options.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { Cluster, StopOptions } from '../../cluster-model/contracts/node.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
+import {
+  type BuildImageOptions,
+  type ClusterState,
+  requireSnapshotOptions,
+  type SnapshotOptions,
+} from '../../cluster-model/contracts/workload-cluster.ts';
+import { builtInKubectl } from '../../host/built-in-kubectl.ts';
+import { readConnection } from '../../host/connection.ts';
+import { rewordForLibrary } from '../library-errors.ts';
+import { LocalCluster } from '../cluster.ts';
+import type { RemovableCluster } from '../temporary/temporary-cluster.ts';
+import { exportLogs } from '../operations/export-logs.ts';
+import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
+
+const buildOutputCharactersMax = 8_000;
+
+class ClusterOperations {
+  readonly #running: RemovableCluster;
+  readonly #host: ClusterHost;
+  readonly #noted: ReturnType<typeof noteCluster>;
+  readonly #stopped = new AbortController();
+  readonly #pending = new Set<Promise<unknown>>();
+  /** The latest checkpoint or rollback. The cluster's lock alone would not keep them in the order of their calls. */
+  #lastInOrder: Promise<unknown> = Promise.resolve();
+  /** The checkpoint to which `reset` returns. A cluster that was found may have the user's own "initial". */
+  readonly #initial: string;
+  readonly #snapshots = new Set<string>();
+  #initialError: ClusterError | undefined;
+
+  constructor(running: RemovableCluster, host: ClusterHost, kubeconfig: string) {
+    this.#running = running;
+    this.#initial = running.foundState === 'none' ? 'initial' : 'library-initial';
+    this.#host = { ...host, signal: this.#stopped.signal };
+    this.#noted = noteCluster({ kubeconfig });
+  }
+
+  /** Each operation gets its own LocalCluster, which would let a concurrent call pass the lock that it holds. */
+  async #run<T>(operation: (cluster: LocalCluster) => Promise<T>, host = this.#host): Promise<T> {
+    this.#stopped.signal.throwIfAborted();
+    const { stateDirectory, spec } = this.#running;
+    const result = operation(new LocalCluster(stateDirectory, host, { driver: spec.driver }));
+    this.#pending.add(result);
+    try {
+      return await result;
+    } catch (err) {
+      throw rewordForLibrary(err, stateDirectory);
+    } finally {
+      this.#pending.delete(result);
+    }
+  }
+
+  #runInOrder(operation: (cluster: LocalCluster) => Promise<void>): Promise<void> {
+    const result = this.#lastInOrder.then(() => this.#run(operation));
+    this.#lastInOrder = result.catch(() => undefined);
+    return result;
+  }
+
+  /** A cluster that cannot have checkpoints, such as one of the vagrant driver, is still usable without `reset`. */
+  async saveInitialState(): Promise<void> {
+    try {
+      await this.#run((cluster) => cluster.checkpoint(this.#initial));
+    } catch (cause) {
+      const problem = `cannot reset the cluster, because its initial state was not saved: ${errorMessage(cause)}`;
+      const fix = cause instanceof ClusterError ? cause.fix : 'stop the cluster, and start another one';
+      this.#initialError = new ClusterError('command-failed', problem, fix, { cause });
+    }
+  }
+
+  async snapshot(options: SnapshotOptions = {}): Promise<ClusterState> {
+    requireSnapshotOptions(options);
+    // Several processes can use the cluster of one state directory.
+    const name = `snapshot-${randomBytes(6).toString('hex')}`;
+    await this.#runInOrder((cluster) => cluster.checkpoint(name, options));
+    this.#snapshots.add(name);
+    return { name };
+  }
+
+  restore(state: ClusterState | undefined): Promise<void> {
+    return this.#runInOrder(async (cluster) => {
+      if (typeof state?.name !== 'string') throw new TypeError('restore() needs the result of "await snapshot()"');
+      await this.#noted.beforeLoss(false);
+      await cluster.rollback(state.name);
+    });
+  }
+
+  async reset(): Promise<void> {
+    if (this.#initialError !== undefined) throw this.#initialError;
+    await this.restore({ name: this.#initial });
+  }
+
+  async loadImage(sources: readonly string[]): Promise<void> {
+    await this.#run((cluster) => cluster.load(sources));
+  }
+
+  async buildImage(options: BuildImageOptions): Promise<void> {
+    const request = await readLibraryBuild(options, this.#running.stateDirectory);
+    let output = '';
+    const progress = new Progress((text) => {
+      output = (output + text).slice(-buildOutputCharactersMax);
+      this.#host.progress.write(text);
+    });
+    const host = { ...this.#host, progress, print: (line: string): void => progress.note(line) };
+    try {
+      await this.#run((cluster) => cluster.build(request), host);
+    } catch (err) {
+      if (!(err instanceof ClusterError) || output === '') throw err;
+      throw new ClusterError(err.code, `${err.message}\n${output.trimEnd()}`, err.fix, { cause: err.cause });
+    }
+  }
+
+  exportLogs(directory: string): Promise<readonly string[]> {
+    return this.#run(async (cluster) => {
+      const { stateDirectory } = cluster;
+      const { nodes } = await cluster.status();
+      const kubectl = builtInKubectl({ bundle: this.#host.bundle, stateDirectory });
+      return exportLogs({ stateDirectory, nodes, kubectl }, path.resolve(directory));
+    });
+  }
+
+  async saveTo(file: string): Promise<void> {
+    await this.#run((cluster) => cluster.save(path.resolve(file)));
+  }
+
+  /** Interrupts the operations that a test has left running when it timed out. */
+  async stop(options?: StopOptions): Promise<void> {
+    await this.#noted.beforeLoss(true);
+    this.#stopped.abort(new ClusterError('not-up', 'the cluster was stopped', 'call startCluster() again'));
+    await Promise.allSettled(this.#pending);
+    if (this.#running.foundState !== 'none') await this.#deleteSnapshots();
+    await this.#running.remove(options);
+  }
+
+  /** They would fill the disks of a cluster that outlives this process. */
+  async #deleteSnapshots(): Promise<void> {
+    const { stateDirectory, spec } = this.#running;
+    const host = { ...this.#host, signal: new AbortController().signal };
+    const cluster = new LocalCluster(stateDirectory, host, { driver: spec.driver });
+    for (const name of this.#snapshots) {
+      this.#snapshots.delete(name);
+      await cluster
+        .deleteCheckpoint(name)
+        .catch((err: unknown) => host.print(`Warning: cannot delete the checkpoint ${name}: ${errorMessage(err)}`));
+    }
+  }
+}
+
+/** Saves the state to which `reset` returns. The members of the result are plain functions, which need no `this`. */
+export async function createHandle(running: RemovableCluster, host: ClusterHost): Promise<Cluster> {
+  const kubeconfigFile = kubeconfigOf(running.stateDirectory);
+  const kubeconfig = readConnection(running.stateDirectory);
+  const operations = new ClusterOperations(running, host, kubeconfig);
+  await operations.saveInitialState();
+  return {
+    kubeconfig,
+    kubeconfigFile,
+    nodes: running.nodes,
+    machines: running.nodes,
+    snapshot: (options) => operations.snapshot(options),
+    restore: (state) => operations.restore(state),
+    reset: () => operations.reset(),
+    record: (file, options) => recordCluster({ kubeconfig }, file, options),
+    loadImage: (...sources) => operations.loadImage(sources),
+    buildImage: (options) => operations.buildImage(options),
+    exportLogs: (directory) => operations.exportLogs(directory),
+    saveTo: (file) => operations.saveTo(file),
+    stop: (options) => operations.stop(options),
+    [Symbol.asyncDispose]: () => operations.stop(),
+  };
+}

@@ -1,0 +1,18 @@
+/** What `startCluster()` and its result print. */
+import type { ClusterHost } from '../drivers/backend.ts';
+import { Progress } from '../../cluster-model/contracts/progress.ts';
+import { rewordText } from '../library-errors.ts';
+
+/** Passes all output to `onProgress`. Each line that starts with "Warning: " is also a warning of the process. */
+export function libraryOutput(
+  stateDirectory: string,
+  onProgress: (text: string) => void,
+): Pick<ClusterHost, 'progress' | 'print'> {
+  const write = (text: string): void => {
+    onProgress(text);
+    for (const [, warning = ''] of text.matchAll(/^Warning: (.+)/gm)) {
+      process.emitWarning(rewordText(warning, stateDirectory), 'CoxswainWarning');
+    }
+  };
+  return { progress: new Progress(write), print: (line) => write(`${line}\n`) };
+}

@@ -1,0 +1,176 @@
+import path from 'node:path';
+import type { JsonObject } from '../../base/json.ts';
+import { OptionError } from '../../base/option-error.ts';
+import { builtInCommand } from '../../host/built-in-kubectl.ts';
+import { mustRun } from '../../host/run-command.ts';
+import {
+  ignoredSettings,
+  type ClusterConfig,
+  type ClusterSpec,
+  type SettingFields,
+} from '../../cluster-model/settings/cluster-spec.ts';
+import { Fields } from '../../cluster-model/settings/config-fields.ts';
+import { specFields, specOfFields } from '../../cluster-model/settings/config-file.ts';
+import { privilegedPortsFix } from '../host-ports.ts';
+import { LocalCluster, type RunningCluster, type StartOptions } from '../cluster.ts';
+import type { Cluster, StopOptions } from '../../cluster-model/contracts/node.ts';
+import type { DriverName } from '../../cluster-model/contracts/driver-features.ts';
+import { ownInstallation } from '../../host/package-directory.ts';
+import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
+import { hasCluster } from '../../cluster-model/state/cluster-record.ts';
+import type { ClusterHost } from '../drivers/backend.ts';
+import { chooseDriver, hostWarnings, openBackend } from '../drivers/drivers.ts';
+import { keepingOutOfGit } from '../../host/git-ignore.ts';
+import { removeKubeconfig } from '../../host/removal.ts';
+import { rewordForLibrary } from '../library-errors.ts';
+import { createHandle } from './handle.ts';
+import { libraryOutput } from './output.ts';
+import { clustersDirectory, protectHomeDirectories } from '../home-directories.ts';
+import { createTemporaryCluster, temporaryClusterName, type RemovableCluster } from '../temporary/temporary-cluster.ts';
+import { mountOwnersNotice } from '../operations/mount-owners.ts';
+import { notices } from '../operations/print-status.ts';
+import { profiles } from '../../cluster-model/settings/profiles.ts';
+
+/**
+ * Options for `startCluster()`: the fields of a config file, as described in docs/reference/configuration.md, and those
+ * below. Relative paths are resolved against the working directory. `apiPort` defaults to 6443 for a cluster that is not
+ * temporary, and 0 selects a free port.
+ */
+export interface ClusterOptions extends SettingFields {
+  /**
+   * Creates a new cluster that belongs to this process. It has its own directory and a free port, and it is deleted when
+   * the process ends, even by SIGKILL. Its other defaults are those of `coxswain create`. Default: true, unless
+   * `stateDirectory` is set.
+   */
+  readonly temporary?: boolean;
+  /**
+   * The directory for node disks, images and the kubeconfig. With `temporary: false`, it defaults to `.coxswain`. A
+   * temporary cluster gets a new subdirectory, by default next to your named clusters.
+   */
+  readonly stateDirectory?: string;
+  /** A snapshot from `coxswain save` to restore, with its objects, pods and volumes. */
+  readonly from?: string;
+  /** Receives a line for each startup phase, with its duration. Warnings also go to `process.emitWarning`. */
+  readonly onProgress?: (text: string) => void;
+}
+
+type CheckedComponents = Pick<ClusterConfig, 'warnings' | 'fallback'>;
+
+/** Validates feature gates and flags in a short-lived process that has the components' tables. */
+async function checkComponents(spec: ClusterSpec, bundle: string): Promise<CheckedComponents> {
+  if (spec.featureGates === undefined && spec.extraArgs === undefined) return { warnings: [] };
+  const [program, ...args] = builtInCommand(bundle, ['cluster', 'check-components']);
+  const output = await mustRun(program, args, { input: JSON.stringify(spec) });
+  const result = JSON.parse(output) as CheckedComponents | { readonly error: string };
+  if ('error' in result) throw new OptionError(result.error);
+  return result;
+}
+
+interface LibraryStart {
+  readonly host: ClusterHost;
+  readonly stateDirectory: string;
+  readonly spec: ClusterSpec;
+  readonly options: Pick<StartOptions, 'from' | 'fallback'>;
+}
+
+function printWarnings(host: ClusterHost, warnings: readonly string[]): void {
+  for (const warning of warnings) host.print(`Warning: ${warning}`);
+}
+
+/** Returns the driver for a new cluster, and warns about what it lacks on this host. */
+async function driverFor({ host, stateDirectory, spec, options }: LibraryStart): Promise<DriverName> {
+  const choice = await chooseDriver({ ...spec, from: options.from }, stateDirectory);
+  printWarnings(host, [...ignoredSettings({ ...spec, driver: choice.driver }), ...hostWarnings(choice)]);
+  return choice.driver;
+}
+
+async function startTemporary(start: LibraryStart): Promise<RemovableCluster> {
+  const { host, stateDirectory, spec, options } = start;
+  return createTemporaryCluster(host, stateDirectory, { ...spec, driver: await driverFor(start) }, options);
+}
+
+/** Returns a function that deletes a cluster which the start has created. It leaves any other as it was found. */
+function cleanupOf(running: RunningCluster, host: ClusterHost): RemovableCluster['remove'] {
+  const { stateDirectory, spec, foundState } = running;
+  let isDone = false;
+  return async (options?: StopOptions): Promise<void> => {
+    // By now, the directory may have another cluster.
+    if (isDone && hasCluster(stateDirectory)) return;
+    const cluster = new LocalCluster(stateDirectory, host, { driver: spec.driver });
+    if (foundState === 'none') await cluster.delete({ ...options, afterNodes: () => removeKubeconfig(stateDirectory) });
+    if (foundState === 'stopped') await cluster.stop(options);
+    isDone = true;
+  };
+}
+
+async function startOrReuse(start: LibraryStart, hasAnyPort: boolean): Promise<RemovableCluster> {
+  const { host, stateDirectory, spec, options } = start;
+  const cluster = new LocalCluster(stateDirectory, host, spec);
+  const isNew = cluster.creation === 'none';
+  if (!isNew) printWarnings(host, ignoredSettings({ ...spec, driver: cluster.spec.driver }));
+  const driver = isNew ? await driverFor(start) : undefined;
+  const profile = { ...profiles.library, ...(hasAnyPort && { hasAnyPort }) };
+  const running = await keepingOutOfGit(stateDirectory, () => cluster.start({ ...options, profile }, { driver }));
+  return { ...running, remove: cleanupOf(running, host) };
+}
+
+/** Returns what the commands say about a cluster that has started. */
+async function limitationsOf({ nodes, notice, spec, backend }: RunningCluster): Promise<readonly string[]> {
+  const owners = mountOwnersNotice(spec)?.replaceAll('\n', ' ');
+  const lines = [...notices(nodes).split('\n'), notice, owners, await privilegedPortsFix(backend)];
+  return lines.flatMap((line) => line || []);
+}
+
+const ownOptions = ['temporary', 'stateDirectory', 'from', 'onProgress'];
+
+function readSpec(fields: SettingFields, stateDirectory: string): ClusterSpec {
+  try {
+    const values = { ...fields, apiPort: fields.apiPort === 0 ? undefined : fields.apiPort };
+    const defined = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
+    return specOfFields(new Fields(defined as JsonObject, [...ownOptions, ...specFields]), process.cwd());
+  } catch (err) {
+    throw rewordForLibrary(err, stateDirectory);
+  }
+}
+
+/**
+ * Starts a cluster, by default with three nodes, and resolves when every node is Ready. The cluster is temporary unless
+ * it gets a `stateDirectory` or `temporary: false`. In that case, an existing cluster in the state directory is started
+ * or reused, and `stop` does not delete it. Your own kubeconfig is not changed.
+ *
+ * Rejects with a ClusterError whose `fix` suggests what to do. If pods that were ready before a stop or a save do not
+ * recover, it rejects too. A cluster that is not temporary then keeps running; call it again to get the cluster.
+ */
+export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  const {
+    stateDirectory: directory,
+    temporary = directory === undefined,
+    from,
+    onProgress = (): void => undefined,
+    ...fields
+  } = options;
+  if (typeof temporary !== 'boolean') throw new OptionError('temporary: must be true or false');
+  const stateDirectory = temporary
+    ? path.resolve(directory ?? clustersDirectory(process.env), temporaryClusterName())
+    : path.resolve(directory ?? defaultStateDirectory);
+  const spec = readSpec(fields, stateDirectory);
+  protectHomeDirectories(process.env);
+  const host = {
+    ...ownInstallation(),
+    ...libraryOutput(stateDirectory, onProgress),
+    backendOf: openBackend,
+    env: process.env,
+  };
+  const { warnings, fallback } = await checkComponents(spec, host.bundle);
+  printWarnings(host, warnings);
+
+  const savedFile = from === undefined ? undefined : path.resolve(from);
+  const start = { host, stateDirectory, spec, options: { from: savedFile, fallback } };
+  try {
+    const running = await (temporary ? startTemporary(start) : startOrReuse(start, fields.apiPort === 0));
+    printWarnings(host, await limitationsOf(running));
+    return await createHandle(running, host);
+  } catch (err) {
+    throw rewordForLibrary(err, stateDirectory);
+  }
+}

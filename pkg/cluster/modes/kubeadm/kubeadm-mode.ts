@@ -1,0 +1,15 @@
+import { KubeadmBootstrap } from './kubeadm-bootstrap.ts';
+import { changeKubeadmVersion, runningKubeadmVersion } from '../upgrade/change-version.ts';
+import { runsOtherRelease } from '../upgrade/upgrade.ts';
+import type { ClusterMode } from '../mode.ts';
+
+/** The control plane runs in static pods, and etcd stores the objects. */
+export const kubeadmMode: ClusterMode = {
+  earlyKeyCount: 14,
+  createBootstrap: (options, booted) => new KubeadmBootstrap(options, booted),
+  runningVersion: runningKubeadmVersion,
+  startingVersion: ({ from }) => from,
+  applyVersion: changeKubeadmVersion,
+  requireLiveUpgrade: () => undefined,
+  needsLiveUpgrade: runsOtherRelease,
+};

@@ -1,0 +1,104 @@
+import type { Runnable, ServiceDependencies } from '../../../../base/lifecycle.ts';
+import type { ApiClient } from '../../../../client/api-client.ts';
+import { CriClient } from '../../../../cri/client/cri-client.ts';
+import type { CoreInternals } from '../../../../embedded/core.ts';
+import { defaultCriSocket } from '../../../../kubeadm/config/defaults.ts';
+import { KeyedMutex } from '../../../../kubelet/contracts/keyed-mutex.ts';
+import { agentServer } from '../../../checkpoint/agent/agent-server.ts';
+import { agentSocket } from '../../../checkpoint/agent/protocol.ts';
+import { type ClusterAgents } from '../../../checkpoint/contracts.ts';
+import { NodeSession } from '../../../checkpoint/node/node-session.ts';
+import { VolumeCopies } from '../../../checkpoint/node/volume-copies.ts';
+import { CheckpointFiles } from '../../../checkpoint/objects/checkpoint-files.ts';
+import { type CheckpointStorage, MemoryCheckpoints } from '../../../checkpoint/objects/checkpoint-storage.ts';
+import { MemoryObjectStore } from '../../../checkpoint/objects/memory-store.ts';
+import { ObjectSession } from '../../../checkpoint/objects/object-session.ts';
+import { rollBack, type RollbackOptions } from '../../../checkpoint/roll-back.ts';
+import { deleteCheckpoint, takeCheckpoint } from '../../../checkpoint/take-checkpoint.ts';
+import type { SnapshotOptions } from '../../../../cluster-model/contracts/workload-cluster.ts';
+import { checkpointPaths } from '../../../../cluster-model/state/node-disk.ts';
+
+/** The snapshot that a reset restores. */
+const initialState = 'initial';
+
+export interface SnapshotStoreDependencies extends CoreInternals, Pick<ServiceDependencies, 'clock'> {
+  readonly nodeName: string;
+  readonly client: Pick<ApiClient, 'raw'>;
+}
+
+/**
+ * The checkpoints of a quick cluster's first node. The snapshots of the control API are checkpoints of this node alone,
+ * and end with the process. Those of `coxswain checkpoint` are on disk, and the host reaches them through `agent`.
+ */
+export class SnapshotStore {
+  readonly agent: Runnable;
+  readonly #deps: SnapshotStoreDependencies;
+  readonly #store: MemoryObjectStore;
+  readonly #snapshots = new MemoryCheckpoints();
+  readonly #turns = new KeyedMutex();
+  readonly #stuckPods = new Set<string>();
+  readonly #silently: RollbackOptions;
+  #cri: CriClient | undefined;
+  #count = 0;
+  constructor(deps: SnapshotStoreDependencies) {
+    this.#deps = deps;
+    this.#store = new MemoryObjectStore(deps.storage);
+    this.#silently = { clock: deps.clock, progress: () => undefined, note: () => undefined };
+    const files = new CheckpointFiles(checkpointPaths.objects);
+    this.agent = agentServer(agentSocket, {
+      node: () => this.#nodeSession(checkpointPaths.volumes),
+      objects: async () => this.#objectSession(files),
+      inTurn: (session) => this.#turns.take('session', session),
+    });
+  }
+
+  takeInitial({ withVolumes }: { readonly withVolumes: boolean }): Promise<void> {
+    return this.#inSession(async (agents) => {
+      if (withVolumes) return takeCheckpoint(agents, initialState, this.#silently);
+      await agents.objects.capture();
+      await agents.objects.commit(initialState, { nodes: [this.#deps.nodeName], servedPorts: {} });
+    });
+  }
+
+  async take(options: SnapshotOptions = {}): Promise<string> {
+    const name = String(++this.#count);
+    await this.#inSession((agents) => takeCheckpoint(agents, name, { ...this.#silently, ...options }));
+    return name;
+  }
+
+  /** Resolves with false for an unknown snapshot. */
+  async restore(name: string): Promise<boolean> {
+    if (!this.#snapshots.has(name)) return false;
+    await this.#inSession((agents) => rollBack(agents, name, this.#silently));
+    return true;
+  }
+
+  async forget(name: string): Promise<boolean> {
+    if (name === initialState || !this.#snapshots.has(name)) return false;
+    await this.#inSession((agents) => deleteCheckpoint(agents, name));
+    return true;
+  }
+
+  #inSession(work: (agents: ClusterAgents) => Promise<void>): Promise<void> {
+    return this.#turns.take('session', () => {
+      const nodes = new Map([[this.#deps.nodeName, this.#nodeSession(checkpointPaths.snapshotVolumes)]]);
+      return work({ objects: this.#objectSession(this.#snapshots), nodes });
+    });
+  }
+
+  #objectSession(checkpoints: CheckpointStorage): ObjectSession {
+    const { client, clock } = this.#deps;
+    return new ObjectSession({ store: this.#store, checkpoints, client, clock });
+  }
+
+  #nodeSession(copiesDirectory: string): NodeSession {
+    const { nodeName, controllers, clock } = this.#deps;
+    this.#cri ??= new CriClient(defaultCriSocket, { clock });
+    const stopControllers = async (): Promise<() => void> => {
+      await controllers.stop();
+      return () => controllers.start();
+    };
+    const copies = new VolumeCopies(copiesDirectory);
+    return new NodeSession({ nodeName, cri: this.#cri, copies, stuckPods: this.#stuckPods, stopControllers });
+  }
+}

@@ -1,0 +1,54 @@
+import type { KubeadmPatch } from '../../../cluster-model/config/component-settings.ts';
+import { sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
+import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import { waitForClusterNodes } from '../../readiness/admin-client.ts';
+import { type BringUpOptions, installsPodNetwork } from '../bring-up.ts';
+import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
+import { waitForKubelets } from './wait-for-kubelets.ts';
+
+export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+export const resumeUpgrade = 'fix the error above and run "coxswain upgrade" again; the upgrade resumes';
+
+/** Upgrades one node. The kubelet is restarted to run the new binary; its pods keep running. */
+export async function upgradeNode(
+  node: ClusterNode,
+  isFirst: boolean,
+  onLine: (line: string) => void,
+  userPatches?: readonly KubeadmPatch[],
+): Promise<void> {
+  const args = isFirst ? ['apply', '--yes'] : ['node'];
+  await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node, userPatches))], {
+    fix: resumeUpgrade,
+    onLine,
+  });
+  await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix: resumeUpgrade, onLine });
+}
+
+/** Upgrades running nodes to this release, one at a time and the control plane first. It is idempotent. */
+export async function upgradeNodes(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
+  const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
+  for (const [index, node] of ordered.entries())
+    await options.progress.phase(
+      `${hostnameOfNode(node)} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`,
+      async (detail) => {
+        await upgradeNode(node, index === 0, detail, options.spec.kubeadmPatches);
+        await waitForKubelets(options, [node]);
+        await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
+      },
+    );
+}
+
+/** Reports whether the API server's static pod uses the image of another release than the node's kubeadm. */
+export async function runsOtherRelease(nodes: readonly ClusterNode[]): Promise<boolean> {
+  const control = nodes.find(isControlPlane);
+  const manifest = control === undefined ? undefined : await readFileIfExists(control, apiServerManifest);
+  if (control === undefined || manifest === undefined) return false;
+  const images = await mustExec(control, ['kubeadm', 'config', 'images', 'list'], {
+    fix: 'run "coxswain start" again',
+  });
+  // During a version change, the API server's version differs from the node's.
+  const withoutVersion = (text: string): string => text.replaceAll(/:v\d+\.\d+\.\d+/g, ':');
+  const [image] = withoutVersion(images).split('\n');
+  return !manifest.split('\n').some((line) => withoutVersion(line).endsWith(`image: ${image}`));
+}

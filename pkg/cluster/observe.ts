@@ -1,0 +1,48 @@
+import { isFreePort } from '../base/http/free-port.ts';
+import type { ClusterStatus } from './drivers/backend.ts';
+import { isFastTimersEnvironment, isOfflineEnvironment } from '../cluster-model/config/cluster-settings.ts';
+import { freePort } from '../host/free-port.ts';
+import { hostRoutes } from '../host/host-networks.ts';
+import type { Environment } from '../host/host-user.ts';
+import { hasUnknownOrigin } from './migration/records.ts';
+import { type ClusterSpec, specOfNodes } from '../cluster-model/settings/cluster-spec.ts';
+import { specOfQuickFlags } from '../cluster-model/settings/quick-flags.ts';
+import { openedManifest, readManifest } from './saved/open-cluster.ts';
+import type { ClusterRecord } from '../cluster-model/state/formats.ts';
+import { sandboxOf } from '../cluster-model/state/layout.ts';
+import type { ClusterRequest, ObservedState } from './plan.ts';
+
+/** Returns the settings of the snapshot that a request restores, if it restores one. */
+async function observeSnapshot(
+  root: string,
+  { action, from }: ClusterRequest,
+): Promise<Pick<ObservedState, 'saved' | 'savedSettings'>> {
+  const manifest = action === 'reset' ? await openedManifest(root) : from && (await readManifest(from));
+  if (!manifest) return {};
+  const { nodes, quick, fastTimers, settings, kubernetesVersion } = manifest;
+  const ofProcess = quick === undefined ? { quick: false, fastTimers } : specOfQuickFlags(quick, from ?? root);
+  const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(nodes), ...ofProcess };
+  return { saved, savedSettings: settings };
+}
+
+/** Collects what `planCluster` needs to know about the host. It changes nothing. */
+export async function observeCluster(
+  stateDirectory: string,
+  { state, holdsApiPort = false, unrecorded }: ClusterStatus,
+  record: ClusterRecord | undefined,
+  request: ClusterRequest,
+  env: Environment,
+): Promise<ObservedState> {
+  const snapshot = await observeSnapshot(sandboxOf(stateDirectory), request);
+  const needsPort =
+    state === 'none' && record?.isComplete !== true
+      ? request.profile.hasAnyPort === true
+      : record?.hasAnyPort === true && state === 'stopped' && !holdsApiPort && !(await isFreePort(record.spec.apiPort));
+  const host = {
+    isOffline: isOfflineEnvironment(env),
+    hasFastTimers: isFastTimersEnvironment(env),
+    routes: hostRoutes(),
+    freePort: needsPort ? await freePort(request.reservedPorts) : undefined,
+  };
+  return { state, holdsApiPort, unrecorded, host, ...snapshot, hasUnknownOrigin: hasUnknownOrigin(stateDirectory) };
+}

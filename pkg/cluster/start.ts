@@ -1,0 +1,152 @@
+import { isDeepStrictEqual } from 'node:util';
+import { SystemClock } from '../base/clock.ts';
+import { errorMessage } from '../base/errors.ts';
+import { isAtLeast } from '../base/kubernetes-version.ts';
+import { configMaps } from '../client/resources.ts';
+import type { ClusterBackend, ClusterHost, StartedCluster } from './drivers/backend.ts';
+import { connectAdmin } from './readiness/admin-client.ts';
+import { ClusterError, isNodeFailure } from '../cluster-model/contracts/cluster-error.ts';
+import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
+import { stepRunner } from '../host/step-runner.ts';
+import { rejectInheritedMounts } from './migration/shared-mounts.ts';
+import { hasSetting, withChanges } from '../cluster-model/settings/cluster-spec.ts';
+import { hiddenHostNetworks } from '../cluster-model/settings/range-conflicts.ts';
+import { resumeHint } from './modes/kubeadm/run-kubeadm.ts';
+import { checkConflicts } from '../cluster-model/settings/setting-conflicts.ts';
+import { hasRecord, writeRecord } from '../cluster-model/state/cluster-record.ts';
+import { reportFullDisk } from '../cluster-model/state/disk-full.ts';
+import {
+  checkPortMappings,
+  privilegedPortsFix,
+  publishMappings,
+  requireFreePorts,
+  writePortMappings,
+} from './host-ports.ts';
+import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
+
+/** What a run of a plan needs. */
+interface PlanRun {
+  readonly stateDirectory: string;
+  readonly plan: Plan;
+  readonly request: ClusterRequest;
+  readonly observed: ObservedState;
+  readonly backend: ClusterBackend;
+  readonly host: ClusterHost;
+}
+
+function warn(host: ClusterHost, warnings: readonly string[]): void {
+  for (const warning of warnings) host.print(`Warning: ${warning}`);
+}
+
+/** Throws if a cluster cannot start with its settings, before anything is created or stopped. */
+async function checkSettings({ stateDirectory, plan, request, observed, backend, host }: PlanRun): Promise<void> {
+  const { name, spec, before, existing, version } = plan;
+  if (name === 'restore') backend.require('--from');
+  if (request.from !== undefined && request.changes.kubernetesVersion !== undefined)
+    await backend.checkSnapshot?.(request.from, request.changes.kubernetesVersion);
+  const hasOtherVersion = version !== undefined && version !== before?.kubernetesVersion;
+  if (existing !== undefined && observed.state !== 'none' && name !== 'reset' && hasOtherVersion)
+    backend.require('upgrade --kubernetes-version');
+  checkConflicts(spec, before);
+  if (existing !== undefined) rejectInheritedMounts(stateDirectory, plan.record);
+  if (before === undefined) checkFlagFiles(spec);
+  if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
+  const warnings = await backend.check();
+  // A cluster whose creation is resumed may hold these two itself.
+  if (existing !== undefined) await requireFreePorts(spec, [existing.spec.apiPort, existing.spec.registryPort]);
+  const isActive = observed.state === 'running' || observed.holdsApiPort === true;
+  await checkPortMappings(spec, isActive ? (existing?.spec.ports ?? []) : [], backend.publishedPorts(), host.env);
+  warn(host, warnings);
+  if (name === 'create' && request.fallback?.notice !== undefined) warn(host, [request.fallback.notice]);
+  if (observed.state === 'none' && !spec.offline && hasSetting(spec, 'nodeNetwork'))
+    warn(host, hiddenHostNetworks(spec, observed.host.routes ?? []));
+}
+
+/**
+ * The record of a new cluster precedes its first node, so that `delete` finds whatever a killed command leaves. That of
+ * an existing cluster changes here only if it was migrated.
+ */
+async function recordSettings({ stateDirectory, plan }: PlanRun): Promise<void> {
+  await writeRecord(stateDirectory, plan.existing ?? plan.record);
+  await writePortMappings(stateDirectory, plan.spec.ports);
+}
+
+/** Writes the ConfigMap in which Tilt, Skaffold and ko look for a cluster's local registry (KEP-1755). */
+async function announceRegistry(stateDirectory: string, port: number): Promise<void> {
+  const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
+  const metadata = { namespace: 'kube-public', name: 'local-registry-hosting' };
+  const data = { 'localRegistryHosting.v1': `host: "localhost:${port}"\n` };
+  const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
+  const patch = { type: 'apply', body, fieldManager: 'coxswain', force: true } as const;
+  await client.patch(configMaps, metadata, patch).finally(() => client.close());
+}
+
+async function publishPorts(run: PlanRun): Promise<void> {
+  const { ports, registryPort } = run.plan.record.spec;
+  const hadPorts = (run.plan.before?.ports.length ?? 0) > 0;
+  const problems = ports.length > 0 || hadPorts ? await publishMappings(run, ports) : [];
+  if (problems.length > 0 && run.request.changes.ports !== undefined) {
+    const fix = (await privilegedPortsFix(run.backend)) ?? 'choose other host ports with --port';
+    throw new ClusterError('port-taken', problems.join('; '), fix);
+  }
+  warn(run.host, problems);
+  if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
+}
+
+/** Records the settings and the version that the cluster really has, and says where they differ from the request. */
+async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster): Promise<void> {
+  const { stateDirectory, plan, request, host } = run;
+  const { kubernetesVersion, upgradingTo } = versions;
+  const spec = withChanges(plan.record.spec, { ...actual, kubernetesVersion });
+  const { apiPort } = spec;
+  if (hasSetting(spec, 'apiPort') && apiPort !== (request.changes.apiPort ?? apiPort))
+    host.print(`Keeping API server port ${apiPort}: it can change only while the cluster is stopped`);
+  if (plan.version === undefined && upgradingTo !== undefined)
+    host.print(`The change to Kubernetes ${upgradingTo} is unfinished. Run "coxswain upgrade" to resume it.`);
+  await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, isComplete: true });
+}
+
+async function changeVersion(run: PlanRun, { versions }: StartedCluster): Promise<void> {
+  const { plan, request, backend } = run;
+  const { kubernetesVersion = plan.spec.kubernetesVersion, upgradingTo } = versions;
+  if (plan.version === undefined) return;
+  // A reset keeps the later version of a snapshot. The plan has not seen one that is in a container.
+  if (request.changes.kubernetesVersion === undefined && isAtLeast(kubernetesVersion, plan.version)) return;
+  if (plan.version !== kubernetesVersion || upgradingTo !== undefined) await backend.upgrade(plan.version);
+}
+
+/** The steps of every plan. Each is idempotent, so a second run completes whatever is missing. */
+async function runSteps(run: PlanRun): Promise<StartedCluster> {
+  const { stateDirectory, plan, request, backend, host } = run;
+  const step = stepRunner(stateDirectory, host.signal);
+  await step(() => checkSettings(run));
+  await step(() => recordSettings(run));
+  const started = await step(() => backend.start({ ...request, plan: plan.name, recorded: plan.record.spec }));
+  await step(() => publishPorts(run));
+  await step(() => completeRecord(run, started));
+  await step(() => changeVersion(run, started));
+  return started;
+}
+
+/**
+ * Runs the steps in order. A step that can take long watches the signal too, and has ended before the cleanup begins.
+ * There is one cleanup rule: after a failure or an interruption, `remove` deletes the cluster if the plan says so.
+ */
+export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promise<StartedCluster> {
+  const { stateDirectory, plan } = run;
+  const { signal, print } = run.host;
+  try {
+    // The disk is no longer full after the cleanup.
+    return await reportFullDisk(stateDirectory, runSteps(run));
+  } catch (err) {
+    // Ctrl+C also reaches child processes, whose failure is then not the cause.
+    const cause: unknown = signal?.aborted === true ? signal.reason : err;
+    if (plan.onFailure === 'keep') throw cause;
+    const hadNodes = hasRecord(stateDirectory);
+    await remove().catch((failure: unknown) => print(`Cannot remove the incomplete cluster: ${errorMessage(failure)}`));
+    if (!isNodeFailure(cause) || !hadNodes) throw cause;
+    const advice = cause.fix.replace(`; ${resumeHint}`, '');
+    const fix = `${advice}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
+    throw new ClusterError(cause.code, cause.message, fix, { cause });
+  }
+}
