@@ -9,7 +9,7 @@ permissions:
   contents: read
 
 jobs:
-  # One job for each stage that "make test-all" and "make test-random" add to CI. Each installs its Debian packages.
+  # One job for each stage that "make test-all" and "make test STAGE=random" add to CI. Each installs its Debian packages.
   stage:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04

@@ -16,7 +16,9 @@ function ip(...args: readonly string[]): void {
 export async function buildNetwork(): Promise<readonly Server[]> {
   const others = Object.keys(networkInterfaces()).filter((name) => name !== 'lo');
   if (others.length > 0)
-    throw new Error(`this needs a network namespace of its own, not one with ${others.join()}: use "make bench-proxy"`);
+    throw new Error(
+      `this needs a network namespace of its own, not one with ${others.join()}: use "make bench NAME=proxy"`,
+    );
   ip('link', 'set', 'lo', 'up');
   ip('route', 'add', 'local', backendRange, 'dev', 'lo');
   ip('address', 'add', '10.200.255.254/32', 'dev', 'lo');

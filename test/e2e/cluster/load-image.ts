@@ -19,8 +19,8 @@ export async function writeImageLayout(
   return layout.directory;
 }
 
-/** Loads such an image into the cluster, and returns the output of "make image". */
+/** Loads such an image into the cluster, and returns the output of "make load". */
 export async function loadImage(folder: string, name: string, text: string): Promise<string> {
   const layout = await writeImageLayout(folder, name, text);
-  return mustRun('make', ['-C', repository, '--no-print-directory', 'image', `LOAD=${layout}`]);
+  return mustRun('make', ['-C', repository, '--no-print-directory', 'load', `LOAD=${layout}`]);
 }

@@ -32,27 +32,3 @@ test("exec passes the command's flags through and parses its own", () => {
     `run "coxswain cluster up --state-dir=${nowhere}"`,
   );
 });
-
-test('former Make targets and variables run the same commands as the current ones, and are not in the help', () => {
-  const make = (words: string): string =>
-    execFileSync('make', words.split(' '), { cwd: path.join(__dirname, '../../..'), encoding: 'utf8' });
-  const plan = (words: string): string => make(`--dry-run --no-print-directory ${words}`);
-  const help = make('help-all');
-  for (const [former, current] of Object.entries({
-    cut: 'disconnect',
-    page: 'dashboard',
-    play: 'playground',
-    oracle: 'test-replay',
-    judge: 'test-decisions',
-    'test-parity': 'test-decisions',
-    sim: 'simulation',
-    runtimes: 'test-cri',
-    lab: 'test-cluster',
-    tidy: 'structure',
-    coverage: 'api-coverage',
-  })) {
-    expect(plan(former)).toBe(plan(current));
-    expect([help.includes(`  ${former} `), help.includes(`  ${current} `)]).toEqual([false, true]);
-  }
-  for (const name of ['MACHINES', 'DRIVER']) expect(plan(`up ${name}=docker`)).toContain('cluster up --driver=docker');
-});

@@ -7,7 +7,7 @@ import { nextFrame, openBrowser, viewButtons } from './browser.ts';
 import { serveDashboard } from './serve.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
-/** Writes the screenshots of the README and the manual. Run it with `make screenshots`. */
+/** Writes the screenshots of the README and the manual. Run it with `npx tsx test/integration/dashboard/screenshots.ts`. */
 const directory = path.join(__dirname, '../../../docs/screenshots');
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

@@ -57,7 +57,7 @@ export function sourceSizes(sources: readonly SourceFile[]): Sizes {
   };
 }
 
-/** Returns the rows that `make size` prints. */
+/** Returns the rows that print-sizes.ts prints. */
 export function sizeRows({ components, together, rest }: Sizes): readonly (readonly [name: string, size: Size])[] {
   return [...components, ['all components together', together], ['tests and tools', { lines: rest }]];
 }

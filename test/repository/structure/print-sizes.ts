@@ -1,4 +1,4 @@
-// Prints the size of each component for `make size`.
+// Prints the size of each component.
 import { sizeRows, sourceSizes } from './component-sizes.ts';
 import { readSources } from './source-tree.ts';
 

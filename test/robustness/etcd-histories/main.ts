@@ -19,7 +19,7 @@ async function main(): Promise<void> {
   const count = Number(values.seeds ?? (values.minutes === undefined ? 1 : Infinity));
   const minutes = Number(values.minutes ?? Infinity);
   const isValid = Number.isSafeInteger(firstSeed) && firstSeed >= 0 && count > 0 && minutes > 0;
-  if (!isValid) throw new Error('usage: make etcd-histories [SEED=FIRST] [SEEDS=COUNT] [MINUTES=LIMIT]');
+  if (!isValid) throw new Error('usage: main.ts [--seed=FIRST] [--seeds=COUNT] [--minutes=LIMIT]');
   const cli = path.resolve(process.env['CHECKOUT'] ?? '.', 'dist/coxswain/start.cjs');
   const programs = { program: [cli, 'etcd'], etcdutl: [cli, 'etcdutl'] };
   const firstPort = await freePortBlock();
@@ -36,9 +36,7 @@ async function main(): Promise<void> {
       print(`seed ${seed} passes; recoveries: ${recoveries.join(', ')}`);
     } catch (failure) {
       totals.failed++;
-      print(
-        `${errorMessage(failure)}\nThe files are in ${directory}. Repeat it with: make etcd-histories SEED=${seed}`,
-      );
+      print(`${errorMessage(failure)}\nThe files are in ${directory}. Repeat it with --seed=${seed}`);
     }
   }
   print(`${totals.puts} acknowledged puts, ${totals.faults} faults, ${totals.restarts} restarts of a whole cluster`);

@@ -56,7 +56,7 @@ function print(target: string, { input, report }: Finding): void {
   const lines = report.split('\n').map((line) => line.slice(0, 400));
   process.stdout.write(`FAIL ${target}: ${lines.slice(0, 9).join('\n')}\n`);
   process.stdout.write(
-    `  to repeat it with the source lines: make fuzz ONLY=${target} REPLAY=${path.relative('.', file)}\n`,
+    `  to repeat it with the source lines: npx tsx test/robustness/fuzz/main.ts --only=${target} --replay=${path.relative('.', file)}\n`,
   );
 }
 

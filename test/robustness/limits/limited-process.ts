@@ -57,7 +57,7 @@ export class LimitedProcess {
     });
   }
 
-  /** Returns the peak memory in MB. With STALLS=1 it also prints the usage, for `make bench-stalls`. */
+  /** Returns the peak memory in MB. With STALLS=1 it also prints the usage, for `make bench NAME=stalls`. */
   async report(): Promise<number> {
     const { stallMs, totalMs, peakMb } = await this.usage();
     const usage = `stall ${stallMs.toFixed(0)} ms, total ${totalMs.toFixed(0)} ms, peak ${peakMb.toFixed(0)} MB`;

@@ -33,7 +33,7 @@ function report({ seed, steps, virtualMs, traceHash, failure }: RunResult): void
   print(failure.stack.split('\n').slice(1, 8).join('\n'));
   print('the last events:');
   for (const line of failure.trace) print(line);
-  print(`replay: make simulation SEED=${seed}`);
+  print(`replay: test/robustness/simulation/run.sh ${seed}`);
 }
 
 function print(line: string): void {
@@ -109,7 +109,7 @@ async function main(argv: readonly string[]): Promise<void> {
   const first = Number(argv[0] ?? 1);
   const count = Number(argv[1] ?? 1);
   if (!Number.isSafeInteger(first) || !Number.isSafeInteger(count) || count < 1)
-    throw new Error('usage: make simulation SEED=FIRST SEEDS=COUNT, where both are integers');
+    throw new Error('usage: run.sh FIRST-SEED COUNT, where both are integers');
   const totals: Totals = { seeds: 0, failed: [], steps: 0, virtualMs: 0, figures: new Map() };
   const began = performance.now();
   if (count === 1) {

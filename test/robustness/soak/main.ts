@@ -29,13 +29,14 @@ async function main(): Promise<number> {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({ options: { minutes: text, seed: text, port: text, only: text } });
   const { only, port } = values;
-  const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
-  if (!(minutes >= 1 && minutes <= 10_080)) throw new OptionError('MINUTES must be a number from 1 to 10080');
-  if (!Number.isSafeInteger(seed)) throw new OptionError('SEED must be an integer');
-  if (only !== undefined && only !== 'faults' && only !== 'week') throw new OptionError('ONLY must be faults or week');
+  const [minutes, seed] = [Number(values.minutes ?? 20), Number(values.seed ?? Date.now() % 1e9)];
+  if (!(minutes >= 1 && minutes <= 10_080)) throw new OptionError('--minutes must be a number from 1 to 10080');
+  if (!Number.isSafeInteger(seed)) throw new OptionError('--seed must be an integer');
+  if (only !== undefined && only !== 'faults' && only !== 'week')
+    throw new OptionError('--only must be faults or week');
   rmSync(outputDirectory, { recursive: true, force: true });
   mkdirSync(outputDirectory, { recursive: true });
-  process.stdout.write(`Running the soak test with MINUTES=${minutes} SEED=${seed}\n`);
+  process.stdout.write(`Running the soak test with --minutes=${minutes} --seed=${seed}\n`);
   const failures = only === 'week' ? [] : [...(await runFaults(minutes, seed, port))];
   if (only !== 'faults') {
     // This loads the modules of the cluster tests too, so it must come second.

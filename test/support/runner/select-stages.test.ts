@@ -77,7 +77,7 @@ test('rejects an unknown stage', () => {
 });
 
 test('"all" includes the only simulation of macOS', () => {
-  expect(selectStages(['all']).flatMap(({ command }) => command)).toContain('SIMULATE=macos');
+  expect(selectStages(['all']).flatMap(({ command }) => command)).toContain('macos');
 });
 
 test.each([

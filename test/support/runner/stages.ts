@@ -131,6 +131,9 @@ export const ciStages: readonly Stage[] = [
   },
 ];
 
+const simulation = 'test/robustness/simulation/run.sh';
+const simulatedHosts = 'test/platforms/hosts/simulated.sh';
+
 /** `make test-all` adds these. */
 export const longStages: readonly Stage[] = [
   {
@@ -149,8 +152,8 @@ export const longStages: readonly Stage[] = [
     needs: ['recorded kubectl'],
   },
   // test/integration/simulation/simulation.test.ts has seeds 1 to 25.
-  check('simulation', make('simulation', 'SEED=26', 'SEEDS=275'), ['make']),
-  check('costs', make('costs'), ['make']),
+  check('simulation', [simulation, '26', '275']),
+  check('costs', ['test/bench/run.sh', 'costs']),
   { name: 'clients', ...jestProject('clients'), needs: ['recorded kubectl'] },
   { name: 'examples', ...jestProject('examples'), needs: ['node 24'] },
   { name: 'dashboard', ...jestProject('dashboard'), needs: ['chromium', 'firefox'] },
@@ -171,14 +174,16 @@ export const longStages: readonly Stage[] = [
   },
   {
     name: 'macos',
-    command: make('simulated-hosts', 'SIMULATE=macos'),
-    needs: ['make', 'containerd', 'ip', 'root', 'nodes'],
+    command: [simulatedHosts, 'macos'],
+    preparedBy: ['images'],
+    needs: ['containerd', 'ip', 'root', 'nodes'],
     sharing: 'none',
   },
   {
     name: 'distributions',
-    command: make('simulated-hosts', 'SIMULATE=ubuntu fedora wsl hardened'),
-    needs: ['make', 'ip', 'root', 'rootless nodes'],
+    command: [simulatedHosts, 'ubuntu', 'fedora', 'wsl', 'hardened'],
+    preparedBy: ['images'],
+    needs: ['ip', 'root', 'rootless nodes'],
     sharing: 'none',
   },
   {
@@ -199,9 +204,9 @@ export const longStages: readonly Stage[] = [
 /** By default, it is new on each day. A failure prints its seed. */
 const seed = process.env['SEED'] || String(Math.floor(Date.now() / 86_400_000) * 1000);
 
-/** `make test-random` runs these. They can fail without a change to the code, so they do not decide a release. */
+/** `make test STAGE=random` runs these. They can fail without a change to the code, so they do not decide a release. */
 export const randomStages: readonly Stage[] = [
-  check('new-seeds', make('simulation', `SEED=${seed}`, 'SEEDS=100'), ['make']),
+  check('new-seeds', [simulation, seed, '100']),
   rerun('new-inputs', "from 'fast-check'", { SEED: seed }),
   check('oracles', script('test/upstream/oracles/main.ts', `--seed=${seed}`), ['go']),
   { name: 'differential', command: make('differential', `SEED=${seed}`), needs: ['make', 'go', 'upstream server'] },
