@@ -10,8 +10,8 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
   if (deletedName !== undefined && line.text('as') !== undefined) {
     throw new OptionError('--delete: cannot be used together with --as');
   }
-  const restartPods = line.boolean('restart-pods') ?? false;
-  if (deletedName !== undefined && restartPods) {
+  const restartPods = line.boolean('restart-pods');
+  if (deletedName !== undefined && restartPods !== undefined) {
     throw new OptionError('--delete: cannot be used together with --restart-pods');
   }
   // It selects the same cluster as a rollback does, and it can replace a checkpoint.

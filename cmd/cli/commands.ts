@@ -136,14 +136,14 @@ export const commands = {
     group: clusters,
     summary: 'Record the state of a running cluster, for a later rollback',
     details:
-      'The checkpoint has the objects, and the data of the volumes of the default StorageClass. It replaces one with the same name.',
+      'It shuts your pods down, saves the objects, volumes and images, and starts the pods again. It replaces a checkpoint with the same name.',
     ...byName,
     flags: [
       ...selection,
       {
         name: 'restart-pods',
         description:
-          'Start your pods again now and at each rollback, except those with the label coxswain.io/keep-running=true.',
+          'Set it to false to treat every pod as if it had the label coxswain.io/keep-running=true. Default: true.',
       },
       { name: 'as', value: 'CHECKPOINT', description: 'Name the checkpoint. Default: default.' },
       { name: 'delete', value: 'CHECKPOINT', description: 'Delete this checkpoint instead of taking one.' },
@@ -153,7 +153,7 @@ export const commands = {
     group: clusters,
     summary: 'Return a running cluster to a checkpoint',
     details:
-      'The nodes keep running. So do unchanged pods, unless the checkpoint has --restart-pods. Run the command again to finish an interrupted rollback.',
+      'Your pods start again from the saved volumes, and the nodes keep running. Run the command again to finish an interrupted rollback.',
     ...byName,
     flags: [...selection, { name: 'to', value: 'CHECKPOINT', description: 'Select the checkpoint. Default: default.' }],
   },

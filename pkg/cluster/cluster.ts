@@ -371,8 +371,8 @@ export class LocalCluster {
   }
 
   /** Records the objects and volumes of the running cluster. It replaces a checkpoint with the same name. */
-  checkpoint(name: string, { restartPods = false }: SnapshotOptions = {}): Promise<void> {
-    return this.#withCheckpoint(restartPods ? 'take and restart pods' : 'take', name);
+  checkpoint(name: string, { restartPods = true }: SnapshotOptions = {}): Promise<void> {
+    return this.#withCheckpoint(restartPods ? 'take' : 'take and keep pods', name);
   }
 
   /** Returns to a checkpoint without restarting the nodes, and resolves when what was ready is ready again. */

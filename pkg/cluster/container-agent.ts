@@ -125,7 +125,6 @@ function methodsOf(
     save: ({ file }) => cluster.save(file),
     saveForFork: ({ file }) => cluster.save(file),
     checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
-    checkpointAndRestartPods: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),
     openBuildEngine: async ({ cacheBytesMax }) =>
       (await cluster.open()).openBuildEngine?.(cacheBytesMax, host.progress),

@@ -6,18 +6,15 @@ export interface ClusterState {
 }
 
 export interface SnapshotOptions {
-  /**
-   * Makes the snapshot, and each restore of it, start your pods again with new containers, logs and emptyDir volumes.
-   * The label `coxswain.io/keep-running=true` exempts a pod or a namespace. By default, unchanged pods keep running.
-   */
-  readonly restartPods?: boolean;
+  /** False treats every pod as if it had the label `coxswain.io/keep-running=true`. Default: true. */
+  readonly restartPods?: boolean | undefined;
 }
 
-/** Rejects a misspelled option, with which tests would silently share their processes. */
+/** Rejects a misspelled option. */
 export function requireSnapshotOptions(options: SnapshotOptions): void {
-  const { restartPods = false, ...others } = options;
+  const { restartPods = true, ...others } = options;
   if (typeof options !== 'object' || typeof restartPods !== 'boolean' || Object.keys(others).length > 0) {
-    throw new TypeError(`snapshot() takes { restartPods: true } or nothing, not ${JSON.stringify(options)}`);
+    throw new TypeError(`snapshot() takes { restartPods: false } or nothing, not ${JSON.stringify(options)}`);
   }
 }
 

@@ -131,7 +131,7 @@ export interface ClusterAgents {
   readonly nodes: ReadonlyMap<string, NodeCalls>;
 }
 
-export type CheckpointAction = 'take' | 'take and restart pods' | 'roll back' | 'delete';
+export type CheckpointAction = 'take' | 'take and keep pods' | 'roll back' | 'delete';
 
 /** The name becomes a file name. */
 export function requireCheckpointName(name: string): void {

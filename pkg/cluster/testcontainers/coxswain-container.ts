@@ -322,7 +322,7 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
   /** Takes a snapshot of all objects, and of the default StorageClass's volumes. It ends with the container. */
   async snapshot(options: SnapshotOptions = {}): Promise<ClusterState> {
     requireSnapshotOptions(options);
-    const query = options.restartPods === true ? '?restartPods=true' : '';
+    const query = options.restartPods === false ? '?restartPods=false' : '';
     return { name: await this.#control.call('POST', `/snapshots${query}`) };
   }
 

@@ -83,8 +83,6 @@ export interface AgentMethods {
   /** The same. `save` of release 2.5.0 and older leaves out the volumes that are in a mount. */
   saveForFork(params: { readonly file: string }): Promise<SaveResult>;
   checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
-  /** It has its own name, because `checkpoint` of release 2.4.0 ignores an action that it does not know. */
-  checkpointAndRestartPods(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   build(params: BuildRequest): Promise<BuiltImage>;
   openBuildEngine(params: { readonly cacheBytesMax: number }): Promise<unknown>;
   remove(params: { readonly file: string }): Promise<void>;
@@ -232,13 +230,7 @@ export class DockerBackend implements ClusterBackend {
   }
 
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {
-    const restartsPods = action === 'take and restart pods';
-    const method = restartsPods ? 'checkpointAndRestartPods' : 'checkpoint';
-    await this.#call(await this.#running(), method, { action, name }).catch((err: unknown) => {
-      if (!isOlderAgent(err)) throw err;
-      const feature = restartsPods ? 'checkpoints that restart pods' : 'checkpoints';
-      throw new ClusterError('not-up', `the cluster runs a release without ${feature}`, 'run "coxswain upgrade"');
-    });
+    await this.#call(await this.#running(), 'checkpoint', { action, name });
   }
 
   async save(file: string): Promise<SaveResult> {

@@ -48,7 +48,7 @@ beforeAll(async () => {
   else await cluster.loadImage(SHOP_IMAGE);
   await helm('install shop ./chart --wait');
   await post('/orders', { product: 'tea' });
-  installed = await cluster.snapshot({ restartPods: true });
+  installed = await cluster.snapshot();
 }, 900_000);
 
 afterEach(() => cluster.restore(installed));

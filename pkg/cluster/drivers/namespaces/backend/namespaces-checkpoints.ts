@@ -78,11 +78,11 @@ export function runCheckpointAction(
   const options = { clock: new SystemClock(), note: (text: string) => progress.note(text) };
   switch (action) {
     case 'take':
-    case 'take and restart pods':
+    case 'take and keep pods':
       return progress.loggedPhase('checkpoint taken', (detail) => {
         detail('copying objects and volumes');
         return withAgents(nodes, (agents) =>
-          takeCheckpoint(agents, name, { ...options, progress: detail, restartPods: action !== 'take' }),
+          takeCheckpoint(agents, name, { ...options, progress: detail, restartPods: action === 'take' }),
         );
       });
     case 'roll back':

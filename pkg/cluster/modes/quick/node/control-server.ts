@@ -80,7 +80,7 @@ async function imageArchive(images: ControlHandlers['images'], query: URLSearchP
  *     POST /kept                    writes objects and keys to the --state file
  *     DELETE /kubelet               stops the kubelet, before the node shuts down
  *     GET /ready                    returns the workloads that did not recover, one per line
- *     POST /snapshots               takes a snapshot and returns its name; accepts ?restartPods=true
+ *     POST /snapshots               takes a snapshot and returns its name; accepts ?restartPods=false
  *     DELETE /snapshots/NAME        deletes a snapshot
  *     POST /snapshots/NAME/restore  restores a snapshot; "initial" is the state at startup
  *     GET /saved                    returns an archive of the whole cluster, for --from
@@ -173,9 +173,8 @@ export class ControlServer implements Runnable {
     const { states, images, notReady = [] } = await this.#ready;
     if (call === 'GET ready') return { status: 200, text: notReady.join('\n') };
     const unknownState = { status: 404, text: `snapshot ${name} not found` };
-    if (call === 'POST snapshots') return { status: 201, text: await states.take() };
-    if (call === 'POST snapshots?restartPods=true') {
-      return { status: 201, text: await states.take({ restartPods: true }) };
+    if (/^POST snapshots(\?restartPods=(true|false))?$/.test(call)) {
+      return { status: 201, text: await states.take({ restartPods: !call.endsWith('false') }) };
     }
     if (call === 'POST snapshots NAME restore') return (await states.restore(name)) ? done : unknownState;
     if (call === 'DELETE snapshots NAME') return (await states.forget(name)) ? done : unknownState;
