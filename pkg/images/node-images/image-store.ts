@@ -27,7 +27,7 @@ async function unpackForContainerd(
   // Release 1.36.0 did not mark a user's images, which must keep the times and extended attributes of their files.
   const hasUnmarked = loadedImages(layout).some(({ annotations }) => annotations?.[loadedAnnotation] === undefined);
   if (hasUnmarked || loadedNames(layout)?.size === 0) return importImages(directory, { layout, images });
-  const cache = path.join(directory, '../../cluster');
+  const cache = path.join(directory, '../..');
   // Most files of the built-in images were copied from these entries.
   const originals = (await readdir(cache))
     .filter((name) => /^rootfs$|^commands-|^busybox-/.test(name))

@@ -89,7 +89,7 @@ export class NodeRuntime {
     const isUsual = mountPoint === `${containerdRoot}/io.containerd.snapshotter.v1.${snapshotter}`;
     const isOnDisk = isSameFile(directory, this.#address.rootDirectory + containerdRoot);
     if (this.containerd === undefined || !isUsual || !isOnDisk) return undefined;
-    const layerStore = sandboxFiles.sharedLayers.pathIn(path.resolve(this.#address.disk, '../../cluster'));
+    const layerStore = sandboxFiles.sharedLayers.pathIn(path.resolve(this.#address.disk, '../..'));
     const hasStore = isSameFile(layerStore, this.#address.rootDirectory + layerStoreOnNode);
     return { client: this.containerd, directory, layerStore: hasStore ? layerStore : undefined };
   }
