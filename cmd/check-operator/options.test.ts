@@ -4,10 +4,8 @@ import { checkOperatorOptions, checkOptionsOf, replayArguments } from './options
 const parse = (...flags: readonly string[]) =>
   checkOptionsOf(parseOptions(checkOperatorOptions, ['--steps=steps', ...flags, '--', 'operator']));
 
-test.each([
-  ['--settle-time=1s', '--confirm-time=2s', '--faults=timeout,error'],
-  ['--patience=1s', '--confirm-patience=2s', '--faults=lose,refuse'],
-])('accepts %s %s %s', (...flags) => {
+test('reads the times and the faults', () => {
+  const flags = ['--settle-time=1s', '--confirm-time=2s', '--faults=lose,refuse'];
   expect(parse(...flags)).toMatchObject({ settleMs: 1000, confirmMs: 2000, faults: ['lose', 'refuse'] });
 });
 

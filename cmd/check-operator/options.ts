@@ -59,14 +59,12 @@ export const checkOperatorOptions: OptionTable = {
     },
     {
       name: 'settle-time',
-      formerName: 'patience',
       type: 'duration',
       default: '5s',
       description: 'Consider a step finished when no object has changed for this long.',
     },
     {
       name: 'confirm-time',
-      formerName: 'confirm-patience',
       type: 'duration',
       description:
         'Wait this long in the rerun that confirms a finding. Defaults to 65s with the default --settle-time.',
@@ -110,17 +108,11 @@ export const checkOperatorOptions: OptionTable = {
   ],
 };
 
-/** Reports and plan names use the second name of each pair. */
-const faultAliases = new Map([
-  ['timeout', 'lose'],
-  ['error', 'refuse'],
-]);
-
 function faultsOf(options: Options): CheckOptions['faults'] {
   if (!options.has('faults')) return undefined;
   return options.list('faults').flatMap((name) => {
     if (name === 'none' || name === 'all') return name === 'all' ? allFaults : [];
-    const fault = allFaults.find((one) => one === (faultAliases.get(name) ?? name));
+    const fault = allFaults.find((one) => one === name);
     if (fault === undefined)
       throw new OptionError(`--faults: "${name}" must be one of ${allFaults.join(', ')}, all, none`);
     return [fault];

@@ -1,6 +1,6 @@
 // Bundles the dashboard into dist/dashboard as static files. Called by build-commands.mjs.
 import { build } from 'esbuild';
-import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 
 /**
@@ -30,7 +30,7 @@ export const dashboardAlias = {
 };
 
 export async function buildDashboard() {
-  for (const old of ['dist/dashboard', 'dist/page']) rmSync(old, { recursive: true, force: true });
+  rmSync('dist/dashboard', { recursive: true, force: true });
   await build({
     entryPoints: [{ in: 'pkg/dashboard/view/main.tsx', out: 'page' }],
     outdir: 'dist/dashboard',
@@ -47,7 +47,5 @@ export async function buildDashboard() {
     define: { 'process.env.NODE_ENV': '"production"', sourceAddress: JSON.stringify(sourceAddress()) },
   });
   copyFileSync('pkg/dashboard/view/index.html', 'dist/dashboard/index.html');
-  // The name in 1.36.0. Windows needs no privilege for a junction.
-  symlinkSync('dashboard', 'dist/page', 'junction');
   if (existsSync('dist/coxswain')) packDashboard();
 }

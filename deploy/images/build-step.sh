@@ -7,7 +7,7 @@ set -eu
 
 adapt_bundle() {
   # Only a step on Docker's default network has hooks. They would connect a new namespace to the engine's bridge.
-  # Each step gets its own copies of two files, which it may change, as in release 2.3.0.
+  # Each step gets its own copies of two files, which it may change.
   spec=$(jq --compact-output --arg bundle "$1" '
     def is_generated: test("^/var/lib/docker/(buildkit/executor|containers/[^/]+)/[^/]+$");
     def use_copy($name):

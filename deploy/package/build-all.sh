@@ -30,6 +30,4 @@ npx tsx deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${com
 deploy/package/build-node-image.sh .coxswain $bundle $out
 archive=$(node deploy/package/pack-archive.mjs $out)
 echo "$archive"
-# The name that scripts for 1.36.0 use.
-ln -f "$archive" $out/coxswain-1.36.0.tgz
 if $is_release; then npx tsx deploy/package/publish-npm.ts $out --check; fi

@@ -14,7 +14,9 @@ rootfs=$cache/rootfs commands=("$cache"/commands-*/coxswain)
 if [ ! -e "$cache/layout/index.json" ] || [ ! -e "$rootfs/usr/lib/coxswain/js" ]; then
   fail 'the images have not been built' 'run "coxswain cluster images"'
 fi
-version=${COXSWAIN_VERSION:-1.36.0} arch=$(dpkg --print-architecture)
+# In a Debian version, "~" marks a prerelease.
+version=${COXSWAIN_VERSION:-$(node -p 'require("../../package.json").version.replace("-", "~")')}
+arch=$(dpkg --print-architecture)
 package=coxswain_${version}_$arch.deb
 programs=(kubeadm kubelet kube-proxy crictl)
 inputs=$({
@@ -70,5 +72,7 @@ echo /etc/containerd/coxswain.toml >"$root/DEBIAN/conffiles"
 (cd "$root" && find usr etc -type f -print0 | sort -z | xargs -0 md5sum) >"$root/DEBIAN/md5sums"
 # zstd decompresses ten times as fast as xz, which is Debian 12's default.
 dpkg-deb --root-owner-group -Zzstd -z9 --build "$root" "$work/$package" >/dev/null
-rm -f "$out/.inputs"; mv "$work/$package" "$out/$package"; echo "$inputs" >"$out/.inputs"
+rm -f "$out/.inputs" "$out"/coxswain_[0-9]*_"$arch".deb
+mv "$work/$package" "$out/$package"
+echo "$inputs" >"$out/.inputs"
 echo "$out/$package"

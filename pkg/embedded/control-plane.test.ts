@@ -153,12 +153,12 @@ test('faults: controllers recover from failed writes, dropped and held watches, 
   const controlPlane = await start({ nodes: 1, controllers });
   const { faults } = controlPlane;
   const api = core(controlPlane);
-  faults.refuseWrites({ operation: 'CREATE', resource: 'configmaps', status: 503 });
+  faults.failWrites({ operation: 'CREATE', resource: 'configmaps', status: 503 });
   const body = { metadata: { name: 'a' } };
   await expect(api.createNamespacedConfigMap({ namespace: 'default', body })).rejects.toMatchObject({ code: 503 });
   await api.createNamespacedConfigMap({ namespace: 'default', body });
   // The controllers must recover from each of these faults.
-  faults.refuseWrites({ operation: 'CREATE', resource: 'pods', status: 500, times: 2 });
+  faults.failWrites({ operation: 'CREATE', resource: 'pods', status: 500, times: 2 });
   faults.dropWatches();
   const crashed = controlPlane.crashControllersAfter(3);
   const letGo = faults.holdWatches('replicasets');

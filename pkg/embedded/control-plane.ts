@@ -19,7 +19,7 @@ import { adminCertificateOf } from './admin-certificate.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { FakeExec } from './fake-nodes/fake-exec.ts';
 import { fakeNodeOutgoing } from './fake-nodes/fake-node-outgoing.ts';
-import { processIdentity, tokenKeyOf, type FormerIdentity, type Identity, withCa } from './identity.ts';
+import { processIdentity, tokenKeyOf, type Identity } from './identity.ts';
 import type { CoreControlPlane, CoreOptions } from './core-types.ts';
 import { joinStreams } from './simulated-streams.ts';
 import { selectedFeatures, startCore, type ControlPlaneSettings, type CoreDependencies } from './core.ts';
@@ -44,7 +44,7 @@ export interface NodeAccess {
   /** The host address that nodes and pods connect to. The API server listens on all interfaces. */
   readonly address: string;
   /** The CA, and a serving certificate for all names of the API server. */
-  readonly identity: Identity | FormerIdentity;
+  readonly identity: Identity;
   /** The range from which each node's pod CIDR is allocated. For dual-stack, add an IPv6 range after a comma. */
   readonly podNetworkCidr: string;
   /** The range of cluster IPs, in the same form. Default: 10.96.0.0/12. */
@@ -83,7 +83,7 @@ export async function startControlPlane(
   const { access, port: wantedPort = 0, keepsProcess = !isInJest(), logger = silentLogger } = options;
   const clock = options.clock ?? (keepsProcess ? new SystemClock() : new UnrefClock());
   const random = new SystemRandom();
-  const identity = access === undefined ? await processIdentity() : withCa(access.identity);
+  const identity = access?.identity ?? (await processIdentity());
   const kubeletClient = await identity.issue('kubernetes-admin', 'system:masters');
   const { certPem: caPem } = identity.ca;
   const tokenKey = tokenKeyOf(access?.serviceAccountKeyPem);

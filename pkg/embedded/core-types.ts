@@ -23,10 +23,9 @@ export interface CoreOptions {
   readonly nodes?: number;
   /**
    * With `simulated`, containers start, log, serve HTTP, crash and exit according to their image and command.
-   * `simulated-strict` also fails to pull images that the simulator does not know. `played` and `known` are the
-   * original names of these values. Default: no containers.
+   * `simulated-strict` also fails to pull images that the simulator does not know. Default: no containers.
    */
-  readonly containers?: 'simulated' | 'simulated-strict' | 'played' | 'known';
+  readonly containers?: 'simulated' | 'simulated-strict';
   /**
    * Whether to create the default StorageClass `fake`, which provisions volumes on fake nodes. Default: true if `nodes`
    * is set and `containers` is not. Has no effect together with `from`.

@@ -63,7 +63,7 @@ export interface CoreDependencies
   readonly listener?: (server: ApiServer) => Promise<Runnable>;
 }
 
-const containerModes = ['simulated', 'simulated-strict', 'played', 'known'];
+const containerModes = ['simulated', 'simulated-strict'];
 
 function simulatorFor({ containers }: CoreOptions, { simulator }: CoreDependencies): CoreDependencies['simulator'] {
   if (containers === undefined) return undefined;
@@ -151,7 +151,7 @@ export async function startCore(options: CoreOptions, dependencies: CoreDependen
       schedulerOptions: { features, ...schedulerOptions },
       nodes,
       simulator,
-      onlyKnownImages: options.containers === 'simulated-strict' || options.containers === 'known',
+      onlyKnownImages: options.containers === 'simulated-strict',
       controllerOptions: {
         ...defaultOptions,
         features,

@@ -11,14 +11,6 @@ export interface Identity {
   issue(user: string, ...groups: readonly string[]): Promise<KeyPair>;
 }
 
-/** An identity with 2.0.0's name of `ca`, which the option `access` still accepts. */
-export type FormerIdentity = Omit<Identity, 'ca'> & { readonly authority: KeyPair };
-
-export const withCa = (identity: Identity | FormerIdentity): Identity =>
-  'ca' in identity
-    ? identity
-    : { ca: identity.authority, serving: identity.serving, issue: identity.issue.bind(identity) };
-
 /** The cluster IP of the kubernetes Service. */
 const serviceAddress = '10.96.0.1';
 const serviceNames = [

@@ -8,7 +8,6 @@ export type { ClusterHandle } from '../recording/cluster-handle.ts';
 export type { ExecCall, ExecRule, FakeExec } from './fake-nodes/fake-exec.ts';
 export type {
   ApiRequest,
-  Refusal,
   RequestResult,
   StoredWrite,
   WatchFilter,

@@ -1,6 +1,6 @@
 import { attempt } from '../base/errors.ts';
 import { diagnoseCluster } from '../diagnosis/client/diagnose-cluster.ts';
-import { formatDiagnosis, type RatedDiagnosis } from '../diagnosis/client/findings.ts';
+import { formatDiagnosis, type Diagnosis } from '../diagnosis/client/findings.ts';
 import { withTransport, type FailureOptions } from './record-on-failure.ts';
 import { runWithEvidence, testTitle, type Evidence } from './running-tests.ts';
 
@@ -22,7 +22,7 @@ function kubeconfigText(cluster: Target): string {
 }
 
 /** Returns the findings that `coxswain diagnose` prints for a cluster. */
-export function diagnose(cluster: Target, options: DiagnoseOptions = {}): Promise<RatedDiagnosis> {
+export function diagnose(cluster: Target, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   return withTransport({ kubeconfig: kubeconfigText(cluster) }, (transport) => diagnoseCluster(transport, options));
 }
 

@@ -68,8 +68,6 @@ export const configDefaults: JsonObject = {
   makeIPTablesUtilChains: true,
   iptablesMasqueradeBit: 14,
   iptablesDropBit: 15,
-  // Upstream defaults to true. Nodes with swap have worked without this field since Coxswain 1.36.0, and containers
-  // do not use swap.
   failSwapOn: true,
   memorySwap: {},
   containerLogMaxSize: '10Mi',

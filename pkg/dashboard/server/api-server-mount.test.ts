@@ -20,16 +20,16 @@ afterAll(async () => {
 const anonymous = { admin: false };
 
 test('the API server serves the dashboard without authentication, and nothing else', async () => {
-  expect(await server.send('GET', '/glass/', anonymous)).toMatchObject({
+  expect(await server.send('GET', '/dashboard/', anonymous)).toMatchObject({
     status: 200,
     text: '<!doctype html>',
     headers: { 'x-frame-options': 'DENY', 'content-security-policy': expect.stringContaining("default-src 'none'") },
   });
   expect(await server.send('HEAD', '/dashboard/', anonymous)).toMatchObject({ status: 200, text: '' });
-  expect((await server.send('GET', '/glass/page.json', anonymous)).status).toBe(404);
-  for (const url of ['/api/v1/pods', '/glassy', '/'])
+  expect((await server.send('GET', '/dashboard/page.json', anonymous)).status).toBe(404);
+  for (const url of ['/api/v1/pods', '/dashboardy', '/'])
     expect([url, (await server.send('GET', url, anonymous)).status]).toEqual([url, 403]);
-  for (const url of ['/glass/../api/v1/pods', '/glass%2f../api/v1/pods'])
+  for (const url of ['/dashboard/../api/v1/pods', '/dashboard%2f../api/v1/pods'])
     expect((await server.send('GET', url, anonymous)).text).not.toContain('PodList');
 });
 

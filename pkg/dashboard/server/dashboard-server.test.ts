@@ -71,7 +71,7 @@ function send(url: string, headers: Readonly<Record<string, string>> = {}, body 
 const signedIn = { authorization: `Bearer ${token}` };
 
 test('static files need no token, but API requests do', async () => {
-  expect(await send('/glass/')).toEqual([200, 'page']);
+  expect(await send('/dashboard/')).toEqual([200, 'page']);
   expect((await send('/'))[0]).toBe(307);
   const [status, text] = await send('/api/v1/pods');
   expect([status, JSON.parse(text)]).toMatchObject([401, { kind: 'Status', code: 401 }]);
@@ -99,7 +99,7 @@ test('foreign Host headers and cross-origin requests are rejected even with the 
     { 'sec-fetch-site': 'cross-site' },
   ])
     expect([headers, (await send('/api/v1/pods', { ...signedIn, ...headers }))[0]]).toEqual([headers, 403]);
-  expect((await send('/glass/', { host: 'rebound.example' }))[0]).toBe(403);
+  expect((await send('/dashboard/', { host: 'rebound.example' }))[0]).toBe(403);
   const host = 'localhost:9000';
   expect((await send('/api', { ...signedIn, host, origin: `http://${host}` }))[0]).toBe(200);
   expect(received.splice(0)).toHaveLength(1);

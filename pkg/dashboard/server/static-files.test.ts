@@ -17,40 +17,40 @@ async function get(url: string, headers = {}, method = 'GET'): Promise<StaticRes
 }
 
 test('serves index.html at the mount path, compressed if the client accepts gzip', async () => {
-  const response = await get('/glass/', { 'accept-encoding': 'br, gzip' });
+  const response = await get('/dashboard/', { 'accept-encoding': 'br, gzip' });
   expect(response?.headers).toMatchObject({ 'content-type': 'text/html; charset=utf-8', 'content-encoding': 'gzip' });
   expect(gunzipSync(response?.body ?? '').toString()).toBe('<p>');
   for (const encoding of ['', 'br', 'gzip;q=0']) {
-    const plain = await get('/glass/', { 'accept-encoding': encoding });
+    const plain = await get('/dashboard/', { 'accept-encoding': encoding });
     expect(plain?.headers['content-encoding']).toBeUndefined();
     expect(plain?.body.toString()).toBe('<p>');
   }
 });
 
 test('revalidates files with fixed names and caches files with hashed names', async () => {
-  const first = await get('/glass/page.js');
+  const first = await get('/dashboard/page.js');
   expect(first?.headers['cache-control']).toBe('no-cache');
-  const again = await get('/glass/page.js', { 'if-none-match': `"other", W/${first?.headers['etag'] ?? ''}` });
+  const again = await get('/dashboard/page.js', { 'if-none-match': `"other", W/${first?.headers['etag'] ?? ''}` });
   expect([again?.status, again?.body.length]).toEqual([304, 0]);
-  expect((await get('/glass/page.js', { 'if-none-match': '"other"' }))?.status).toBe(200);
-  expect((await get('/glass/why-ABCD1234.js'))?.headers['cache-control']).toContain('immutable');
+  expect((await get('/dashboard/page.js', { 'if-none-match': '"other"' }))?.status).toBe(200);
+  expect((await get('/dashboard/why-ABCD1234.js'))?.headers['cache-control']).toContain('immutable');
 });
 
 test('serves only its own files, and only for reading', async () => {
   const statuses = async (...paths: readonly string[]): Promise<readonly unknown[]> =>
     Promise.all(paths.map(async (each) => (await get(each))?.status));
-  expect(await statuses('/glass/page.json', '/glass/../page.json', '/glass/constructor', '/glass//')).toEqual([
-    404, 404, 404, 404,
-  ]);
-  expect(await statuses('/', '/api', '/glassy', '/version')).toEqual(Array.from({ length: 4 }, () => undefined));
+  expect(
+    await statuses('/dashboard/page.json', '/dashboard/../page.json', '/dashboard/constructor', '/dashboard//'),
+  ).toEqual([404, 404, 404, 404]);
+  expect(await statuses('/', '/api', '/dashboardy', '/version')).toEqual(Array.from({ length: 4 }, () => undefined));
   expect((await get('/dashboard'))?.headers['location']).toBe('/dashboard/');
   expect(await statuses('/dashboard/', '/dashboard/page.js', '/dashboards')).toEqual([200, 200, undefined]);
-  expect((await get('/glass'))?.headers['location']).toBe('/glass/');
-  expect((await get('/glass/', {}, 'POST'))?.status).toBe(405);
+  expect((await get('/dashboard'))?.headers['location']).toBe('/dashboard/');
+  expect((await get('/dashboard/', {}, 'POST'))?.status).toBe(405);
 });
 
 test('the content security policy forbids other origins, framing and HTML injection', async () => {
-  for (const url of ['/glass/', '/glass/none', '/glass']) {
+  for (const url of ['/dashboard/', '/dashboard/none', '/dashboard']) {
     const headers = (await get(url))?.headers;
     expect(headers?.['x-content-type-options']).toBe('nosniff');
     const policy = headers?.['content-security-policy'] ?? '';

@@ -23,8 +23,8 @@ interface StaticFile {
   readonly tag: string;
 }
 
-/** The paths at which servers mount the dashboard. `/glass` is the name in 1.36.0. */
-const mountPattern = /^(\/dashboard|\/glass)(?:\/(.*))?$/s;
+/** The path at which servers mount the dashboard. */
+const mountPattern = /^(\/dashboard)(?:\/(.*))?$/s;
 
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',

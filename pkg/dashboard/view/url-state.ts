@@ -1,25 +1,8 @@
 import { languages, type Language } from '../../diagnosis/model/language.ts';
-import { lookup } from '../../diagnosis/model/lookup.ts';
 import { viewNames, type Store, type ViewState } from './store.ts';
 
 /** The state fields that appear in the URL as plain strings. */
 const stringKeys = ['object', 'resource', 'problem', 'service', 'logs', 'lesson'] as const;
-
-/** Names in links from 1.36.0. */
-const legacyViews = { stage: 'overview', journey: 'trace', why: 'problems', packet: 'routing', raft: 'etcd' };
-const legacyKeys = { journey: 'trace', trouble: 'problem', pod: 'object' };
-const legacyProblems = {
-  'no-image': 'image',
-  'no-pull-rights': 'image',
-  'no-registry': 'image',
-  'image-name': 'image',
-  'never-pull': 'image',
-  'no-machine': 'unschedulable',
-  settings: 'config',
-  start: 'setup',
-  ended: 'failed',
-  machine: 'node',
-};
 
 /** The fragment may have no view name, as in `#recording=...`. */
 const paramsOf = (hash: string): URLSearchParams => new URLSearchParams(hash.slice(1).split('?').at(-1));
@@ -39,17 +22,8 @@ const defaultLanguage = (): Language => (navigator.language.startsWith('ko') ? '
 
 /** Parses a fragment such as `#problems?namespace=shop&time=1766583600000&language=ko`. */
 export function readUrlState(hash: string): Partial<ViewState> {
-  const parts = hash.slice(1).split('?');
-  const name = lookup(legacyViews, parts[0]) ?? parts[0];
+  const [name] = hash.slice(1).split('?');
   const params = paramsOf(hash);
-  for (const [legacy, key] of Object.entries(legacyKeys))
-    if (params.has(legacy)) params.set(key, params.get(legacy) ?? '');
-  const problem = params.get('problem');
-  if (problem !== null)
-    params.set(
-      'problem',
-      problem.replace(/^[^/]+/, (cause) => lookup(legacyProblems, cause) ?? cause),
-    );
   const numberOf = (key: string): number | undefined => {
     const value = Number(params.get(key) ?? Number.NaN);
     return Number.isFinite(value) ? value : undefined;

@@ -10,7 +10,7 @@ import { withFlags } from '../rules/kubectl-command.ts';
 import type { Context } from '../rules/problem.ts';
 import { isSilenced } from '../rules/silence.ts';
 import { condenseLog } from './condense-log.ts';
-import type { RatedDiagnosis, RatedFinding } from './findings.ts';
+import type { Diagnosis, Finding } from './findings.ts';
 import { ClusterReader } from './read-cluster.ts';
 import { RelatedReader } from './related-reader.ts';
 
@@ -35,10 +35,10 @@ export class NamespaceError extends Error {
 
 function findingOf(
   problem: Problem,
-  log: RatedFinding['log'],
+  log: Finding['log'],
   related: Related,
   { kubectlFlags = {} }: DiagnoseRequest,
-): RatedFinding {
+): Finding {
   const { resource, namespace, name } = partsOf(problem.workload);
   return {
     severity: problem.severity,
@@ -62,7 +62,7 @@ async function diagnoseScope(
   reader: ClusterReader,
   namespace: string | undefined,
   request: DiagnoseRequest,
-): Promise<RatedDiagnosis> {
+): Promise<Diagnosis> {
   if (namespace !== undefined && checkDns1123Label(namespace).length > 0)
     throw new NamespaceError(`"${namespace}" is not a valid namespace name`);
   const [snapshot, alarms] = await Promise.all([reader.snapshot(namespace), reader.alarms()]);
@@ -110,7 +110,7 @@ async function diagnoseScope(
 }
 
 /** Diagnoses any cluster. Rejects with ClientError if it cannot be read, or with NamespaceError. */
-export async function diagnoseCluster(transport: Transport, request: DiagnoseRequest = {}): Promise<RatedDiagnosis> {
+export async function diagnoseCluster(transport: Transport, request: DiagnoseRequest = {}): Promise<Diagnosis> {
   const reader = new ClusterReader(transport);
   const { namespace, fallbackNamespace } = request;
   try {

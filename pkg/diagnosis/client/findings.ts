@@ -3,11 +3,8 @@ import { shortenLine } from './condense-log.ts';
 
 /** One cause of a failure in a cluster. */
 export interface Finding {
-  /**
-   * An `error` does not work, a `warning` is probably a mistake, and a `note` is usually intended. `diagnose` always
-   * sets it. A finding without it, as 2.0.0 made them, counts as an error.
-   */
-  readonly severity?: Severity;
+  /** An `error` does not work, a `warning` is probably a mistake, and a `note` is usually intended. */
+  readonly severity: Severity;
   /** The Kubernetes term for the problem, such as `CrashLoopBackOff`. */
   readonly reason: string;
   /** The affected object, such as `deployments.apps/web`. */
@@ -44,15 +41,6 @@ export interface Diagnosis {
   readonly pendingPods: number;
   /** The number of findings that an annotation silences. */
   readonly silenced?: number;
-}
-
-export interface RatedFinding extends Finding {
-  readonly severity: Severity;
-}
-
-/** A diagnosis that Coxswain has made, in which each finding has a severity. */
-export interface RatedDiagnosis extends Diagnosis {
-  readonly findings: readonly RatedFinding[];
 }
 
 const unicodeEscape = (character: string): string =>
@@ -102,7 +90,7 @@ const count = (number: number, noun: string): string => `${number} ${noun}${numb
 export function formatDiagnosis({ namespace, findings, unchecked, pendingPods, silenced = 0 }: Diagnosis): string {
   const scope = namespace === undefined ? 'the cluster' : `namespace ${namespace}`;
   const counts = severities.flatMap((severity) => {
-    const { length } = findings.filter((finding) => (finding.severity ?? 'error') === severity);
+    const { length } = findings.filter((finding) => finding.severity === severity);
     return length === 0 ? [] : [count(length, severity)];
   });
   const footer = [
@@ -117,5 +105,5 @@ export function formatDiagnosis({ namespace, findings, unchecked, pendingPods, s
 }
 
 /** Formats a diagnosis as JSON. JSON.stringify alone leaves C1 controls and bidirectional overrides unescaped. */
-export const diagnosisJson = (diagnosis: RatedDiagnosis): string =>
+export const diagnosisJson = (diagnosis: Diagnosis): string =>
   `${escapeControls(JSON.stringify(diagnosis, undefined, 2))}\n`;

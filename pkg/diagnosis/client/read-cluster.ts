@@ -11,7 +11,7 @@ import { ClusterState } from '../../history/cluster-state.ts';
 import { watchedResources } from '../../history/watched-resources.ts';
 import { objectsOf } from '../model/model.ts';
 import { policyResource } from '../model/network-policy.ts';
-import type { RatedFinding } from './findings.ts';
+import type { Finding } from './findings.ts';
 import { isOtherResource, trimmed } from './other-resources.ts';
 import { alarmFindings, type StoreStatus } from './store-alarms.ts';
 
@@ -134,7 +134,7 @@ export class ClusterReader {
   }
 
   /** Returns no findings if the user cannot read etcd's status, or the cluster is not Coxswain's. */
-  async alarms(): Promise<readonly RatedFinding[]> {
+  async alarms(): Promise<readonly Finding[]> {
     try {
       return alarmFindings(JSON.parse(await this.#get('/debug/raft', objectTimeoutMs)) as StoreStatus);
     } catch {

@@ -1,4 +1,4 @@
-import type { RatedFinding } from './findings.ts';
+import type { Finding } from './findings.ts';
 
 /** The part of Coxswain's `/debug/raft` that has the alarms. Each member reports those of all members. */
 export interface StoreStatus {
@@ -18,7 +18,7 @@ const alarms = {
 };
 
 /** No object shows these problems, because they keep all objects from changing. */
-export function alarmFindings({ members = [] }: StoreStatus): readonly RatedFinding[] {
+export function alarmFindings({ members = [] }: StoreStatus): readonly Finding[] {
   const active = members.flatMap(({ status }) => status?.alarms ?? []);
   return Object.entries(alarms)
     .filter(([reason]) => active.includes(reason))

@@ -4,11 +4,14 @@ import { formatTime } from '../../api/meta/time.ts';
 import { gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 
-/** With `labelledNodes`, a node with either label is a fake node. The second is the original name of the first. */
-export const fakeNodeLabels: Readonly<Record<string, string>> = { 'coxswain.io/fake': '', 'coxswain.io/made-up': '' };
+/** With `labelledNodes`, a node with this label is a fake node. */
+export const fakeNodeLabels: Readonly<Record<string, string>> = { 'coxswain.io/fake': '' };
+
+/** The nodes of a saved state may have only the second label. */
+const recognizedLabels = ['coxswain.io/fake', 'coxswain.io/made-up'];
 
 export const hasFakeNodeLabel = ({ metadata }: Node): boolean =>
-  Object.keys(fakeNodeLabels).some((label) => metadata.labels?.[label] !== undefined);
+  recognizedLabels.some((label) => metadata.labels?.[label] !== undefined);
 
 const podsPerNodeMax = 250;
 

@@ -27,11 +27,6 @@ export interface WriteFault extends WriteFilter {
   readonly afterCommit?: boolean;
 }
 
-/** The original form of `WriteFault`. */
-export interface Refusal extends WriteFault {
-  readonly status?: 409 | 429 | 500 | 503;
-}
-
 /** Selects watches. A field that is absent matches every watch. */
 export interface WatchFilter {
   readonly user?: string;

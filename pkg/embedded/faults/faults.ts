@@ -5,7 +5,6 @@ import type { Storage } from '../../apiserver/storage/storage.ts';
 import { must } from '../../base/assert.ts';
 import type {
   ApiRequest,
-  Refusal,
   RequestListener,
   RequestResult,
   StoredWrite,
@@ -47,11 +46,6 @@ export class Faults {
   /** Makes the next matching write fail, or the next `times` of them. */
   failWrites(fault: WriteFault): void {
     if (fault.times !== 0) this.#pending.add({ fault, left: fault.times ?? 1 });
-  }
-
-  /** The original name of `failWrites`. */
-  refuseWrites(fault: Refusal): void {
-    this.failWrites(fault);
   }
 
   /** Lets a function choose the writes that fail. Returns a function that removes it. */

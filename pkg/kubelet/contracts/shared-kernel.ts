@@ -3,6 +3,6 @@ export const sharedKernelSettings = { failSwapOn: false, failCgroupV1: false };
 
 /**
  * Only a local cluster's node has this directory of its supervisor. There, `sharedKernelSettings` are the defaults, so
- * that they also apply to a configuration of release 2.5.0 or earlier, or of the user's own `kubeadm init`.
+ * that they also apply to a configuration that omits them, such as that of the user's own `kubeadm init`.
  */
 export const localNodeDirectory = '/run/services/kubelet';

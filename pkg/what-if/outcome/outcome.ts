@@ -86,19 +86,8 @@ export interface UpgradedNode {
   readonly services: ServiceOutcome;
 }
 
-/** The names that `blocked` and `noEndpoints` had in 1.36.0. */
-interface FormerFields {
-  readonly heldUp: readonly BlockedPod[];
-  readonly services: { readonly cutOff: readonly string[] };
-}
-
 export function outcomeJson(outcome: Outcome): string {
-  const withAliases = <T extends Pick<Outcome, 'blocked' | 'services'>>(value: T): T & FormerFields => ({
-    ...value,
-    heldUp: value.blocked,
-    services: { ...value.services, cutOff: value.services.noEndpoints },
-  });
-  return `${JSON.stringify({ ...withAliases(outcome), nodes: outcome.nodes?.map(withAliases) }, null, 2)}\n`;
+  return `${JSON.stringify(outcome, null, 2)}\n`;
 }
 
 /** Returns true if every pod can be created, scheduled and evicted. */

@@ -82,11 +82,11 @@ Not replaced
 `);
 });
 
-test('the JSON output has both the current and the original field names', () => {
+test('the JSON output has the blocked pods and the Services of each node', () => {
   const blocked = [{ namespace: 'shop', pod: 'a', node: 'w1', reason: 'budget' }];
   const services = { noEndpoints: ['shop/db'], interrupted: [] };
   const nodes = [{ name: 'w1', drained: false, waiting: [], blocked, services }];
-  const expected = { blocked, heldUp: blocked, services: { ...services, cutOff: ['shop/db'] } };
+  const expected = { blocked, services };
   expect(JSON.parse(outcomeJson({ ...nothing, blocked, services, nodes }))).toMatchObject({
     ...expected,
     nodes: [expected],

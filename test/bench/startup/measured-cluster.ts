@@ -81,8 +81,7 @@ export class MeasuredCluster implements Contender {
   /** Installs the two archives of `make package`, whose command is used from then on. Returns their size in MB. */
   async install(): Promise<number> {
     const packages = path.resolve(this.#checkout, 'dist/package');
-    // The archive with the name of release 1.36.0 is a link to the other one.
-    const names = readdirSync(packages).filter((name) => name.endsWith('.tgz') && name !== 'coxswain-1.36.0.tgz');
+    const names = readdirSync(packages).filter((name) => name.endsWith('.tgz'));
     if (names.length !== 2) throw new Error(`${packages} must have the two archives of one "make package"`);
     const archives = names.map((name) => path.join(packages, name));
     const prefix = path.join(this.directory, 'installed');

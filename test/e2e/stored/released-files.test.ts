@@ -217,7 +217,7 @@ test("check-operator's command line gives a report with the same fields and plan
   const output = await run(`cp -r "$SAMPLES/check-operator/." .
     mkdir -p bin; printf '#!/bin/sh\\nexec node "%s" kubectl "$@"\\n' "$0/dist/coxswain/start.cjs" > bin/kubectl
     chmod +x bin/kubectl; PATH=$PWD/bin:$PATH
-    coxswain check-operator --steps steps --faults crash --jobs 1 --confirm-patience 8s -o json -- sh operator.sh ||
+    coxswain check-operator --steps steps --faults crash --jobs 1 --confirm-time 8s -o json -- sh operator.sh ||
       [ $? = 1 ]`);
   const [seconds, plansPerMinute, notes] = [expect.any(Number), expect.any(Number), expect.any(Array)] as unknown[];
   for (const release of ['b1412221', 'e91122d6', 'dfcad222']) {

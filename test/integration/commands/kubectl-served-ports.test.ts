@@ -20,7 +20,7 @@ let transport: LazyTransport;
 let terminal: ExtendedTerminal;
 
 beforeAll(async () => {
-  plane = await startControlPlane({ nodes: 1, containers: 'played' });
+  plane = await startControlPlane({ nodes: 1, containers: 'simulated' });
   directoryPath = temporaryDirectory('served-ports-');
   const file = path.join(directoryPath, 'kubeconfig');
   writeFileSync(file, plane.kubeconfig);

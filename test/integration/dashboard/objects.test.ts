@@ -197,8 +197,7 @@ test('Service routing and Problems both show a NetworkPolicy that blocks DNS', a
   await goTo('problems?problem=policy-dns/deployments.apps/shop/pay');
   await page.locator('.problems h1', { hasText: 'NetworkPolicy: no-egress blocks DNS' }).waitFor();
   expect(await page.locator('.fix code').last().textContent()).toMatch(/^kubectl describe networkpolicies/);
-  // Links from 1.36.0 use other problem keys.
-  await goTo('why?trouble=no-image/deployments.apps/shop/cart');
+  await goTo('problems?problem=image/deployments.apps/shop/cart');
   await page.locator('.problems h1', { hasText: 'ImagePullBackOff' }).waitFor();
 });
 

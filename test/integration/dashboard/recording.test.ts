@@ -148,25 +148,6 @@ describe('recordings', () => {
     await page.getByText('No Services').waitFor();
   });
 
-  test('links from earlier releases open the same view and pod', async () => {
-    const [pod = ''] = recordedHistory()
-      .changes.filter(({ id }) => id.startsWith('pods/'))
-      .map(({ id }) => id);
-    const old = await context.newPage();
-    await old.goto(`${served.address.replace('/dashboard/', '/glass/')}&pod=${pod}`);
-    await old.locator('.drawer h2', { hasText: pod.split('/')[2] ?? '' }).waitFor();
-    for (const [view, label] of Object.entries({
-      why: 'Problems',
-      journey: 'Trace',
-      packet: 'Service routing',
-      raft: 'etcd',
-    })) {
-      await old.evaluate(`location.hash = '${view}'`);
-      await old.locator('#top [aria-current]', { hasText: label }).waitFor();
-    }
-    await old.close();
-  });
-
   test('the logo keeps the recording, and without it the page does not claim a live cluster', async () => {
     const other = await context.newPage();
     await other.goto(served.address);

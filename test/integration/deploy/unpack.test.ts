@@ -13,7 +13,7 @@ import path from 'node:path';
 import { rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 
-const scripts = ['pack-programs.mjs', 'unpack.cjs', 'command.cjs', 'program.cjs'];
+const scripts = ['pack-programs.mjs', 'unpack.cjs', 'command.cjs'];
 const nobody = 65_534;
 
 let folder: string;
@@ -43,7 +43,7 @@ test('the first command unpacks the bundles, and later commands reuse them', () 
   const dist = path.join(folder, 'dist');
   expect(run('command.cjs')).toBe(`start etcd ${dist}/coxswain\n`);
   rmSync(path.join(dist, 'programs.br'));
-  expect(run('program.cjs')).toBe('all etcd\n');
+  expect(run('command.cjs')).toBe(`start etcd ${dist}/coxswain\n`);
   expect(readdirSync(dist).toSorted()).toEqual(['coxswain', 'coxswain.cjs', 'testing', 'unpacked.json']);
 });
 

@@ -8,7 +8,6 @@ import {
   formatDiagnosis,
   type Diagnosis,
   type Finding,
-  type RatedFinding,
 } from '../../../pkg/diagnosis/client/findings.ts';
 
 const recording = readRecording();
@@ -105,7 +104,7 @@ test('the suggested commands select the same cluster', async () => {
 
 test('escapes control characters from the cluster', () => {
   const hostile = 'a\u001b[2J\r\u009b\u202e\n  Fix:          rm';
-  const finding: RatedFinding = {
+  const finding: Finding = {
     severity: 'error',
     reason: 'X',
     object: 'pods/a',
@@ -120,13 +119,6 @@ test('escapes control characters from the cluster', () => {
   expect(`${text}${json}`.replaceAll('\n', '')).not.toMatch(/\p{C}/u);
   expect(text).not.toMatch(/^ {2}Fix:/m);
   expect(JSON.parse(json)).toEqual(diagnosis);
-});
-
-test('formats findings without a severity, as programs for 2.0.0 build them', () => {
-  const finding: Finding = { reason: 'X', object: 'pods/a', summary: 'X: it fails', explanation: 'It exits.' };
-  expect(formatDiagnosis({ findings: [finding], unchecked: [], pendingPods: 0 })).toBe(
-    'pods/a: X: it fails\n  Details:      It exits.\n\nFound 1 error in the cluster.\n',
-  );
 });
 
 test("reports etcd's alarm, which keeps every object from showing a problem", async () => {

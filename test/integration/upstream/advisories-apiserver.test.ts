@@ -242,7 +242,7 @@ test.each([
   await made(`${root}/serviceaccounts`, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } });
   await made(`${root}/pods`, pod('last', { automountServiceAccountToken: false }, metadata));
   const times = 'finalizers' in metadata ? 0 : 5;
-  controlPlane.faults.refuseWrites({ operation: 'DELETE', resource: 'pods', namespace: name, status: 500, times });
+  controlPlane.faults.failWrites({ operation: 'DELETE', resource: 'pods', namespace: name, status: 500, times });
   await send('DELETE', root);
   while (!(await send('GET', root)).text.includes(condition));
   expect((await send('GET', `${policies}/closed`)).status).toBe(200);
