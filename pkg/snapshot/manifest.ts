@@ -27,7 +27,7 @@ export const isStringList = (value: unknown): boolean =>
   Array.isArray(value) && value.every((item) => typeof item === 'string');
 
 /** Throws if the images in a file cannot run on this host. */
-export function requireArchitecture(file: string, { processor }: ManifestHeader): void {
+export function requireArchitecture(file: string, { processor }: Pick<ManifestHeader, 'processor'>): void {
   if (processor === process.arch) return;
   throw new SavedFileError(
     `${file} contains images for ${processor}, but this host is ${process.arch}`,

@@ -16,8 +16,14 @@ const directory = temporaryDirectory('saved-file-');
 const stores = path.resolve(__dirname, '../../test/repository/releases/stores');
 const released = (name: string): string => path.join(stores, '29933703', name);
 
-const common = { version: 1, savedAt: '2026-12-24T05:00:00.000Z', processor: process.arch, builtImages: [] };
-const node = { ...common, format: 'coxswain-node', node: 'node-1', leftOut: [] };
+const common = {
+  version: 1,
+  kubernetesVersion: '1.37',
+  savedAt: '2026-12-24T05:00:00.000Z',
+  processor: process.arch,
+  builtImages: [],
+};
+const node = { ...common, format: 'coxswain-node', node: 'node-1', revision: 7, leftOut: [] };
 const nodes = [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }];
 const cluster = {
   ...common,
@@ -92,7 +98,7 @@ test('each tar format names the command that restores it', async () => {
 });
 
 test('images of another architecture are rejected', () => {
-  expect(() => requireArchitecture('a.tar', { ...node, processor: 'riscv64' })).toThrow('contains images for riscv64');
+  expect(() => requireArchitecture('a.tar', { processor: 'riscv64' })).toThrow('contains images for riscv64');
 });
 
 test('the objects of a Testcontainers snapshot can be served without containers', async () => {
@@ -113,4 +119,11 @@ test.each([
   if (text !== undefined) writeFileSync(file, text);
   const message = await openState(file, 0).then(() => '', errorMessage);
   expect(message.match(cause)).toHaveLength(1);
+});
+
+test('a manifest of an earlier version gets the fields of the newest', async () => {
+  const stored = { ...cluster, kubernetesVersion: undefined, nodes: undefined, machines: nodes };
+  const { manifest } = await openSavedFile(archiveWith(stored), 'cluster');
+  expect(manifest).toMatchObject({ nodes, kubernetesVersion: '1.36' });
+  expect(manifest).not.toHaveProperty('machines');
 });

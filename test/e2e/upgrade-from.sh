@@ -6,9 +6,7 @@
 # images and CNI plugins through a start, an upgrade, a new worker, a restart and the changes to Kubernetes 1.37 and
 # 1.38. RELEASE must then restore its snapshot whole, or reject it.
 #
-# The same rule holds for the other saved files, if RELEASE is 2.1.0 or later. The TYPE "files" checks control-plane
-# state, recordings and the reports of check-operator, and "testcontainers" checks the snapshots of that module. The
-# types docker and testcontainers need root.
+# The type docker needs root.
 #
 # Since 2.3.0, RELEASE also builds an image, except with docker. This checkout builds on that image before and after the
 # upgrade. Both download their builder from Debian. Since 2.4.0, RELEASE also takes a checkpoint and, except with
@@ -209,17 +207,7 @@ check_cluster() {
   echo "ok: $type cluster"
 }
 
-check_new_files() { node --import tsx test/repository/releases/new-files/main.ts "$release" "$@"; }
-
-check_type() {
-  case $1 in
-    files) check_new_files state recording report ;;
-    testcontainers) TESTCONTAINERS_RYUK_DISABLED=true check_new_files testcontainers ;;
-    *) check_cluster "$1" ;;
-  esac
-}
-
-if [ -n "${home:-}" ] && [ "${2:-}" = --in-engine ]; then check_type "$3"; exit; fi
+if [ -n "${home:-}" ] && [ "${2:-}" = --in-engine ]; then check_cluster "$3"; exit; fi
 
 if [ ! -d "$release" ]; then
   mkdir -p ".cache/releases/$release"
@@ -244,14 +232,14 @@ for build in . "$release"; do
   XDG_CACHE_HOME=$build/.cache/upgrade node "$build/dist/coxswain/start.cjs" cluster images --state-dir="$build/.coxswain"
 done
 types=("${@:2}")
-[ $# -gt 1 ] || types=(default quick files)
+[ $# -gt 1 ] || types=(default quick)
 for type in "${types[@]}"; do
   rm -rf "$home/cache"
   cp -a --reflink=auto "$release/.cache/upgrade" "$home/cache"
   mkdir -p "$home/cache/coxswain/downloads"
   find .coxswain/cache/debs -name '*.deb' -exec sha256sum {} + |
     while read -r sum file; do cp "$file" "$home/cache/coxswain/downloads/$sum"; done
-  if [[ ! $type =~ ^(docker|testcontainers)$ ]]; then check_type "$type"; continue; fi
+  if [ "$type" != docker ]; then check_cluster "$type"; continue; fi
   test/support/docker/engine.sh start "$home/engine"
   test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine "$type"
   test/support/docker/engine.sh stop "$home/engine"

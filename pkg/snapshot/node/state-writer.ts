@@ -87,10 +87,7 @@ export async function reserveRevisions(
   { clock, logger }: ServiceDependencies,
 ): Promise<number> {
   const { file, manifest, parts } = saved;
-  const revision = Math.max(
-    manifest.revision + unseenRevisions,
-    Math.floor(clock.nowMs() - epochMs) * revisionsPerMs,
-  );
+  const revision = Math.max(manifest.revision + unseenRevisions, Math.floor(clock.nowMs() - epochMs) * revisionsPerMs);
   if (stateFile !== file) return revision;
   const others = [...parts.values()]
     .filter(({ name }) => name !== 'manifest.json')
