@@ -34,7 +34,7 @@ async function save(diskBytes = 4096): Promise<void> {
   const folder = path.join(work, 'copy');
   const manifest: ClusterManifest = {
     ...{ format: 'coxswain-cluster', version: 1, id: 'a', savedAt: '2026-12-01T00:00:00Z', processor: process.arch },
-    ...{ compression: 'gzip', diskBytes, builtImages: [], ownImages: {} },
+    ...{ kubernetesVersion: '1.36', compression: 'gzip', diskBytes, builtImages: [], ownImages: {} },
     nodes: [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }],
   };
   fs.writeFileSync(path.join(folder, 'manifest.json'), JSON.stringify(manifest));
