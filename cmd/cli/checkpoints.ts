@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { defaultCheckpoint } from '../../pkg/cluster/checkpoint/contracts.ts';
 import type { CommandLine } from './command-line.ts';
@@ -22,9 +23,9 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
     return session.print(`Deleted the checkpoint "${deletedName}" of ${clusterTitle(selected)}.`);
   }
   await cluster.checkpoint(name, { restartPods });
-  const flag = name === defaultCheckpoint ? '' : ` --to=${name}`;
+  const flags = name === defaultCheckpoint ? [] : [`--to=${name}`];
   session.print(
-    `Took a checkpoint of ${clusterTitle(selected)}. Run "coxswain rollback${flag}" to return to this state.`,
+    advice`Took a checkpoint of ${clusterTitle(selected)}. Run ${coxswain('rollback', ...flags)} to return to this state.`,
   );
 }
 

@@ -37,7 +37,7 @@ async function engineVariables(line: CommandLine, session: Session): Promise<Var
   const cacheBytesMax = buildCacheLimit(host.env);
   const backend = await cluster.open();
   backend.require('docker-env');
-  const progress = new Progress((text) => process.stderr.write(text), undefined, process.stderr.isTTY);
+  const progress = new Progress((text) => process.stderr.write(session.format(text)), undefined, process.stderr.isTTY);
   const { socket, clientDirectory } = await session.interruptibly(() =>
     must(backend.openBuildEngine?.(cacheBytesMax, progress), 'a back end with this feature has a build engine'),
   );

@@ -3,6 +3,7 @@ import { accessSync, constants } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { Advice } from '../../pkg/base/advice.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { readBuildRequest, type BuildFlags } from '../../pkg/builder/build-options.ts';
@@ -149,7 +150,8 @@ export const buildImage: Action = async (line, session) => {
 
   // As with Docker, the steps go to the standard error. A quiet build shows them only if it fails.
   let held = '';
-  const write = (output: string): void => {
+  const write = (text: Advice): void => {
+    const output = session.format(text);
     if (isQuiet) {
       held = (held + output).slice(-heldCharactersMax);
     } else {
@@ -157,7 +159,7 @@ export const buildImage: Action = async (line, session) => {
     }
   };
   const progress = new Progress(write, undefined, process.stderr.isTTY && !isQuiet && mode !== 'plain');
-  const buildHost = { ...host, progress, print: (message: string): void => progress.note(message) };
+  const buildHost = { ...host, progress, print: (message: Advice): void => progress.note(message) };
   const target = new LocalCluster(stateDirectory, buildHost, { driver: cluster.spec.driver });
   const { id, loaded } = await session
     .interruptibly(() => target.build(request))

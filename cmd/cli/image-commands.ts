@@ -1,4 +1,5 @@
 /** Commands that manage the images of a running cluster. */
+import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { paddedColumns } from '../../pkg/base/padded-columns.ts';
 import { buildCacheLimit } from '../../pkg/builder/build-options.ts';
@@ -13,7 +14,7 @@ import type { Session } from './session.ts';
 export async function load(line: CommandLine, session: Session): Promise<void> {
   // Accept kind's syntax: "load docker-image app:1".
   const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
-  if (sources.length === 0) throw new OptionError('specify an image, for example "coxswain load app:1"');
+  if (sources.length === 0) throw new OptionError(advice`specify an image, for example ${coxswain('load', 'app:1')}`);
   const { cluster } = selectCluster(line, session);
   session.write(describeLoaded(await session.interruptibly(() => cluster.load(sources))));
 }
@@ -48,14 +49,17 @@ export async function listImages(line: CommandLine, session: Session): Promise<v
 export async function tagImage(line: CommandLine, session: Session): Promise<void> {
   const [reference, newName] = line.args;
   if (reference === undefined || newName === undefined) {
-    throw new OptionError('specify an image and its new name, for example "coxswain image tag app:dev app:1"');
+    throw new OptionError(
+      advice`specify an image and its new name, for example ${coxswain('image tag', 'app:dev', 'app:1')}`,
+    );
   }
   const { cluster } = selectCluster(line, session);
   session.write(describeLoaded([await session.interruptibly(() => cluster.tagImage(reference, newName))]));
 }
 
 export async function removeImages(line: CommandLine, session: Session): Promise<void> {
-  if (line.args.length === 0) throw new OptionError('specify an image, for example "coxswain image remove app:1"');
+  if (line.args.length === 0)
+    throw new OptionError(advice`specify an image, for example ${coxswain('image remove', 'app:1')}`);
   const { cluster } = selectCluster(line, session, undefined, { losesData: true });
   const force = line.boolean('force') === true;
   for (const { name, isStillNeeded } of await session.interruptibly(() => cluster.removeImages(line.args, { force }))) {

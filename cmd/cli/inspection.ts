@@ -5,11 +5,11 @@ import { existsSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { aboutCluster, advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/host/built-in-kubectl.ts';
 import { provideConnectionFile } from '../../pkg/host/connection.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
-import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/home-directories.ts';
 import { hasCluster } from '../../pkg/cluster-model/state/cluster-record.ts';
 import { NamedClusters } from '../../pkg/cluster/clusters.ts';
@@ -40,13 +40,16 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
   const clusters = new NamedClusters(session.host());
   if (format === 'name') return clusters.names().forEach((name) => session.write(`${name}\n`));
   const summaries = await clusters.list();
-  if (format === 'json') return session.write(`${JSON.stringify(summaries, undefined, 2)}\n`);
+  const withText = summaries.map(({ error, ...summary }) => ({ ...summary, error: error && session.format(error) }));
+  if (format === 'json') return session.write(`${JSON.stringify(withText, undefined, 2)}\n`);
   const directory = nearestStateDirectory();
   if (directory !== undefined && hasCluster(directory)) {
-    const command = `coxswain status --state-dir=${shellArgument(directory)}`;
-    process.stderr.write(`There is an unnamed cluster in ${directory}. Run "${command}" to see it.\n`);
+    const command = aboutCluster({ stateDirectory: directory }, coxswain('status'));
+    process.stderr.write(
+      session.format(advice`There is an unnamed cluster in ${directory}. Run ${command} to see it.\n`),
+    );
   } else if (summaries.length === 0) {
-    process.stderr.write('No clusters found. Run "coxswain create" to create one.\n');
+    process.stderr.write(session.format(advice`No clusters found. Run ${coxswain('create')} to create one.\n`));
   }
   if (summaries.length === 0) return;
   const rows = summaries.map(
@@ -56,13 +59,12 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
     ],
   );
   session.write(table([['NAME', 'STATUS', 'NODES', 'DRIVER', 'API SERVER', 'VERSION'], ...rows]));
-  for (const { name, error } of summaries) if (error !== undefined) session.warn(`${name}: ${error}`);
+  for (const { name, error } of summaries) if (error !== undefined) session.warn(advice`${name}: ${error}`);
 }
 
 export async function status(line: CommandLine, session: Session): Promise<void> {
   const { cluster, host } = selectCluster(line, session, line.args[0]);
-  const write = (text: string): void => session.print(text.replace(/\n$/, ''));
-  if (!(await printStatus(cluster, host.bundle, write, session.isPrivate))) process.exitCode = 1;
+  if (!(await printStatus(cluster, host.bundle, session.write, session.isPrivate))) process.exitCode = 1;
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
@@ -113,7 +115,8 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
   const { cluster, host } = selectCluster(line, session, name);
   const { stateDirectory } = cluster;
   const { nodes } = await cluster.status();
-  if (!nodes.some(({ isUp }) => isUp)) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
+  if (!nodes.some(({ isUp }) => isUp))
+    throw new ClusterError('not-up', 'no node is running', advice`run ${coxswain('start')}`);
   const directory = path.resolve(target ?? mkdtempSync(path.join(tmpdir(), 'coxswain-logs-')));
   const problems = await host.progress.phase('logs exported', () =>
     exportLogs({ stateDirectory, nodes, kubectl: builtInKubectl({ ...host, stateDirectory }) }, directory),

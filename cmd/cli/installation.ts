@@ -1,4 +1,5 @@
 /** Commands that report on the host and the installation. */
+import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
@@ -41,11 +42,11 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
   if (format === 'json') return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));
   for (const { name, checks } of drivers)
     session.print(`Driver ${driverTitle(name)}\n${checks.map(checkLines).join('')}`);
-  const flag = requested === undefined ? '' : ` --driver=${requested}`;
+  const create = coxswain('create', ...(requested === undefined ? [] : [`--driver=${requested}`]));
   session.print(
     chosen === undefined
-      ? `"coxswain create${flag}" cannot work until you fix the failed checks of one driver.`
-      : `"coxswain create${flag}" will use the ${chosen} driver.`,
+      ? advice`${create} cannot work until you fix the failed checks of one driver.`
+      : advice`${create} will use the ${chosen} driver.`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** Commands that create, change and delete clusters. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { aboutCluster, advice, coxswain } from '../../pkg/base/advice.ts';
 import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
@@ -168,7 +169,8 @@ export async function createOrStart(
 
 export async function fork(line: CommandLine, session: Session): Promise<void> {
   const name = line.args.at(-1);
-  if (name === undefined) throw new OptionError('specify a name for the copy, for example "coxswain fork second"');
+  if (name === undefined)
+    throw new OptionError(advice`specify a name for the copy, for example ${coxswain('fork', 'second')}`);
   rejectReserved(name);
   const { cluster, clusters } = selectCluster(line, session, line.args.at(-2));
   const { spec, kubeconfig } = await readRequest(line, session);
@@ -182,7 +184,7 @@ export async function forkToDirectory(line: CommandLine, session: Session): Prom
     throw new ClusterError(
       'boot-failed',
       `a cluster already exists in ${stateDirectory}`,
-      `choose another directory, or delete that cluster with "coxswain cluster down --state-dir=${shellArgument(stateDirectory)}"`,
+      advice`choose another directory, or delete that cluster with ${aboutCluster({ stateDirectory }, coxswain('delete'))}`,
     );
   const copy = new LocalCluster(path.resolve(stateDirectory), session.host());
   const { apiPort = await freePort(), offline } = request.spec;
@@ -200,7 +202,11 @@ export async function start(line: CommandLine, session: Session): Promise<void> 
   const losesData = options.recoversEtcd === true || changes.workers !== undefined;
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData });
   if (name === undefined && cluster.creation === 'none' && line.text('driver') === undefined)
-    throw new ClusterError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
+    throw new ClusterError(
+      'not-up',
+      `there is no cluster in ${cluster.stateDirectory}`,
+      advice`run ${coxswain('create')}`,
+    );
   await starting(session, name, () =>
     name === undefined ? cluster.start(options, changes) : clusters.start(name, changes, options),
   );
@@ -216,7 +222,9 @@ export async function stop(line: CommandLine, session: Session): Promise<void> {
   const selected = selectCluster(line, session, line.args[0], { losesData: forceOf(line).force });
   const { isForced } = await selected.cluster.stop(forceOf(line));
   if (isForced) session.warn('the nodes were powered off without waiting for pods, which may have lost unsaved data');
-  session.print(`Stopped ${clusterTitle(selected)} and kept its data. Run "coxswain start" to start it again.`);
+  session.print(
+    advice`Stopped ${clusterTitle(selected)} and kept its data. Run ${coxswain('start')} to start it again.`,
+  );
 }
 
 export async function upgrade(line: CommandLine, session: Session): Promise<void> {
@@ -228,7 +236,7 @@ export async function upgrade(line: CommandLine, session: Session): Promise<void
 
 export async function save(line: CommandLine, session: Session): Promise<void> {
   const name = line.args.at(-1);
-  if (name === undefined) throw new OptionError('specify a file, for example "coxswain save cluster.tar"');
+  if (name === undefined) throw new OptionError(advice`specify a file, for example ${coxswain('save', 'cluster.tar')}`);
   const { cluster } = selectCluster(line, session, line.args.at(-2));
   const file = path.resolve(name);
   const { bytes, pausedMs } = await cluster.locked(() => {

@@ -93,7 +93,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     await session.reporting(async () => actions[name](line, session));
   } catch (err) {
     if (!(err instanceof OptionError)) throw err;
-    process.stderr.write(`coxswain ${name}: ${err.message}\nSee "coxswain ${name} --help".\n`);
+    process.stderr.write(`coxswain ${name}: ${session.format(err.advice)}\nSee "coxswain ${name} --help".\n`);
     process.exitCode = 2;
   }
 }

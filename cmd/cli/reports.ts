@@ -1,4 +1,5 @@
 import { chownSync } from 'node:fs';
+import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster-model/settings/cluster-spec.ts';
 import { privilegedPortsFix } from '../../pkg/cluster/host-ports.ts';
 import type { RunningCluster } from '../../pkg/cluster/cluster.ts';
@@ -41,7 +42,7 @@ function reportNotices(session: Session, { nodes, spec, notice }: RunningCluster
   const hasOwnSources = (spec.mirrors ?? []).length > 0 || spec.registryPort !== undefined;
   if (spec.offline)
     session.print(
-      `The cluster is offline. Only nginx, busybox and images from "coxswain load IMAGE"${hasOwnSources ? ' or its own registry and mirrors' : ''} are available.\nTo pull from registries, run "coxswain start --offline=false".`,
+      advice`The cluster is offline. Only nginx, busybox and images from ${coxswain('load', 'IMAGE')}${hasOwnSources ? ' or its own registry and mirrors' : ''} are available.\nTo pull from registries, run ${coxswain('start', '--offline=false')}.`,
     );
   if (spec.registryPort !== undefined) session.print(`Registry: localhost:${spec.registryPort}`);
 }

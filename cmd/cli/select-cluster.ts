@@ -82,7 +82,7 @@ function select(line: CommandLine, session: Session, argument: string | undefine
   const name = explicitName ?? environmentName() ?? rule.name(clusters);
   const cluster = clusters.get(name);
   // Without its name, a suggested command could select another cluster than "default".
-  session.selector = { name, isAmbiguous: name !== clusters.impliedName() };
+  session.selector = name === defaultName && name === clusters.impliedName() ? undefined : { name };
   return { name, cluster, clusters, host };
 }
 

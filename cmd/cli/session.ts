@@ -1,9 +1,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
+import { type Advice, type ClusterSelector, formatAdvice } from '../../pkg/base/advice.ts';
 import { protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
-import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
@@ -30,7 +29,7 @@ export interface Reports {
 
 export type Action = (line: CommandLine, session: Session) => Promise<void> | void;
 
-/** The output of one command. Suggested commands in it are rewritten to select the same cluster. */
+/** The output of one command. Suggested commands in it select the same cluster. */
 export class Session {
   selector: ClusterSelector | undefined;
   /** Replaces the running installation. */
@@ -55,18 +54,18 @@ export class Session {
     return this.#output?.isTTY === true && !process.env['CI'];
   }
 
-  readonly write = (text: string): void => {
-    this.#output?.write(text);
+  readonly write = (text: Advice): void => {
+    this.#output?.write(this.format(text));
   };
 
-  readonly print = (line: string): void => {
-    const text = `${this.#withUsableCommands(line)}\n`;
+  readonly print = (line: Advice): void => {
+    const text = `${this.format(line)}\n`;
     if (this.printsToStandardError) process.stderr.write(text);
     else this.write(text);
   };
 
-  readonly warn = (line: string): void => {
-    if (this.#output !== undefined) process.stderr.write(`Warning: ${this.#withUsableCommands(line)}\n`);
+  readonly warn = (line: Advice): void => {
+    if (this.#output !== undefined) process.stderr.write(`Warning: ${this.format(line)}\n`);
   };
 
   get #bundle(): string {
@@ -74,18 +73,18 @@ export class Session {
   }
 
   /** Make runs the cluster of a clone without the `coxswain` command, so the reader may not have installed it. */
-  #withUsableCommands(line: string): string {
+  get #program(): readonly string[] | undefined {
     const { selector } = this;
-    const text = withClusterSelector(selector, line);
     const directory = selector !== undefined && 'stateDirectory' in selector ? selector.stateDirectory : '';
-    if (path.basename(directory) !== defaultStateDirectory || findExecutable('coxswain') !== undefined) return text;
+    if (path.basename(directory) !== defaultStateDirectory || findExecutable('coxswain') !== undefined)
+      return undefined;
     const [, script = ''] = builtInCommand(this.#bundle, []);
     const relative = path.relative('.', script);
-    return text.replaceAll(
-      '"coxswain ',
-      () => `"node ${shellArgument(relative.startsWith('..') ? script : relative)} `,
-    );
+    return ['node', relative.startsWith('..') ? script : relative];
   }
+
+  readonly format = (text: Advice): string =>
+    typeof text === 'string' ? text : formatAdvice(text, { cluster: this.selector, program: this.#program });
 
   host(): ClusterHost {
     const { installation } = this;
@@ -120,6 +119,6 @@ export class Session {
   }
 
   reporting(work: () => Promise<void>): Promise<void> {
-    return reportingClusterErrors(work, (text) => this.#withUsableCommands(text));
+    return reportingClusterErrors(work, this.format);
   }
 }

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
+import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { driverTraits, unsupportedError } from '../../pkg/cluster-model/contracts/driver-features.ts';
@@ -48,7 +49,8 @@ export async function tunnel(line: CommandLine, session: Session): Promise<void>
   const { spec } = cluster;
   if (!driverTraits[spec.driver].isSelfContained) throw unsupportedError('tunnel', spec.driver, ['namespaces']);
   const [node] = sandboxFiles.nodeList.read(sandboxOf(cluster.stateDirectory)) ?? [];
-  if (node === undefined) throw new ClusterError('not-up', 'the cluster has no nodes', 'run "coxswain create"');
+  if (node === undefined)
+    throw new ClusterError('not-up', 'the cluster has no nodes', advice`run ${coxswain('create')}`);
   const stateDirectory = realpathSync(cluster.stateDirectory);
   if (line.boolean('stop') === true) {
     await stopTunnel(stateDirectory);

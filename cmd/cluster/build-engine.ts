@@ -1,3 +1,4 @@
+import { type Advice, formatAdvice } from '../../pkg/base/advice.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { openBackend } from '../../pkg/cluster/drivers/drivers.ts';
@@ -12,7 +13,8 @@ import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 export function serveBuildEngine(stateDirectory: string): Promise<void> {
   const logger = createLogger('build-engine');
   return runMain(logger, (signal) => {
-    const print = (text: string): void => logger.info({}, text.trim());
+    const format = (text: Advice): string => formatAdvice(text, { cluster: { stateDirectory } });
+    const print = (text: Advice): void => logger.info({}, format(text).trim());
     const host = { ...ownInstallation(), env: process.env, progress: new Progress(print), print, signal };
     const cluster = new LocalCluster(stateDirectory, { ...host, backendOf: openBackend }, { driver: 'namespaces' });
     const tilt = new TiltCluster(stateDirectory, process.env);
@@ -22,7 +24,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         stateDirectory,
         logger,
         nodes: async () => (await cluster.status()).nodes,
-        pruneAdvice: () => clusterPruneAdvice(stateDirectory),
+        pruneAdvice: () => clusterPruneAdvice(stateDirectory).then((text) => text && format(text)),
         isClusterOfClients: (socket) => tilt.isThisCluster(socket),
         substitutesRoot: cluster.spec.extraArgs.some(
           ({ component, name, value }) => component === 'kubelet' && name === 'substitute-root' && value !== 'false',

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { ignoreErrno } from '../base/errors.ts';
 import { hasNamedVersion } from '../cri/client/substitutes.ts';
@@ -112,6 +113,8 @@ export async function buildInCluster(
     if (existsSync(`/proc/${sandbox.pid}/root`)) {
       throw cause;
     }
-    throw new ClusterError('not-up', 'the cluster stopped during the build', 'run "coxswain start"', { cause });
+    throw new ClusterError('not-up', 'the cluster stopped during the build', advice`run ${coxswain('start')}`, {
+      cause,
+    });
   }
 }

@@ -3,6 +3,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import path from 'node:path';
+import { advice, coxswain } from '../base/advice.ts';
 import { attempt, errorMessage, isNotFound } from '../base/errors.ts';
 import { OptionError } from '../base/option-error.ts';
 import { normalizeImage } from '../cri/client/image-name.ts';
@@ -193,7 +194,9 @@ async function readSources(
   host: BuildEnvironment,
 ): Promise<Pick<BuildRequest, 'dockerfile' | 'context'>> {
   if (context === undefined) {
-    throw new OptionError('specify the build context, for example "coxswain image build -t app:dev ."');
+    throw new OptionError(
+      advice`specify the build context, for example ${coxswain('image build', '-t', 'app:dev', '.')}`,
+    );
   }
   if (context === '-') {
     throw new OptionError('the context must be a directory; to read only the Dockerfile from a pipe, use "-f - ."');
@@ -212,7 +215,9 @@ async function readSources(
 /** Throws OptionError for an invalid flag or a missing file. */
 export async function readBuildRequest(options: BuildFlags, host: BuildEnvironment): Promise<BuildRequest> {
   if (options.tags.length === 0) {
-    throw new OptionError('specify the name that pods will use, for example "coxswain image build -t app:dev ."');
+    throw new OptionError(
+      advice`specify the name that pods will use, for example ${coxswain('image build', '-t', 'app:dev', '.')}`,
+    );
   }
   const settings = {
     tags: [...new Set(options.tags.map(fullTag))],

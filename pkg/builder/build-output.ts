@@ -1,16 +1,19 @@
 /** Interprets what Buildx prints. */
+import { advice, type Advice, coxswain } from '../base/advice.ts';
 import { normalizeImage } from '../cri/client/image-name.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import type { ImageDigests } from './build-cache.ts';
 
 const outputCharactersMax = 64 * 1024;
 
+const offlineFix = advice`load it with ${coxswain('load', 'IMAGE')}, or run ${coxswain('start', '--offline=false')} to pull it`;
+
 /** The first rule whose pattern matches the error gives the fix. */
-const fixes: readonly (readonly [RegExp, string])[] = [
+const fixes: readonly (readonly [RegExp, Advice])[] = [
   [/did not complete successfully/, "see the step's output above"],
   [/"git": executable file not found|git binary/, 'clone the repository in a RUN step, or into the build context'],
-  [/the cluster is offline/, 'load the image with "coxswain load IMAGE", or run "coxswain start --offline=false"'],
-  [/x509: /, 'trust the CA of the server with "coxswain start --ca FILE"'],
+  [/the cluster is offline/, offlineFix],
+  [/x509: /, advice`trust the CA of the server with ${coxswain('start', '--ca', 'FILE')}`],
   [/^cannot pull .*(authoriz|denied|authentication)/is, 'check the name, and log in with "docker login"'],
   [/no match for platform/, 'use a base image for that platform, or omit --platform'],
   [/^cannot pull /, "check the image's name, and that the host can reach its registry"],
@@ -24,11 +27,11 @@ const fixes: readonly (readonly [RegExp, string])[] = [
     /invalid field '|unexpected key '/,
     'remove that option from RUN --mount; instead of U, use uid= and gid= or a COPY --chown',
   ],
-  [/no space left on device/, 'free some disk space, for example with "coxswain prune"'],
+  [/no space left on device/, advice`free some disk space, for example with ${coxswain('prune')}`],
   [/code = Unavailable|error reading from server/, 'the build engine has exited; check that the host has free memory'],
   [
     /\/var\/lib\/containerd|snapshot .* not (found|exist)/,
-    'the build cache may be damaged; "coxswain prune" removes it',
+    advice`the build cache may be damaged; ${coxswain('prune')} removes it`,
   ],
 ];
 
@@ -69,12 +72,12 @@ export class BuildOutput {
     const cause = errors.at(-1)?.trim();
     if (cause === undefined) {
       const lastLines = this.#tail.trim().split('\n').slice(-3).join('\n');
-      const fix = 'check that the host has free memory, and run "coxswain doctor"';
+      const fix = advice`check that the host has free memory, and run ${coxswain('doctor')}`;
       return new ClusterError('command-failed', `the builder exited with code ${exitCode}: ${lastLines}`, fix);
     }
-    const [, absence, advice] = /403 (image .*?); (the cluster is offline: .*)/.exec(cause) ?? [];
-    if (absence !== undefined && advice !== undefined) {
-      return new ClusterError('command-failed', absence, advice);
+    const [, absence] = /403 (image .*?); the cluster is offline: /.exec(cause) ?? [];
+    if (absence !== undefined) {
+      return new ClusterError('command-failed', absence, advice`the cluster is offline: ${offlineFix}`);
     }
     const message = cause
       .replace(/^(failed to (build|solve|compute cache key|calculate checksum of ref \S+): )+/, '')

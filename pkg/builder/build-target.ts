@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../base/advice.ts';
 import { ClusterError, notRunningError } from '../cluster-model/contracts/cluster-error.ts';
 import type { Progress } from '../cluster-model/contracts/progress.ts';
 import { readRegistryConfig } from '../host-network/uplink/registry-config.ts';
@@ -31,7 +32,11 @@ export function requireSandbox(stateDirectory: string): RunningSandbox {
   const config = readRegistryConfig(root);
   if (config?.key === undefined) {
     const problem = 'the cluster was started by another user, or by release 1.36.0';
-    throw new ClusterError('not-up', problem, 'as the user who created it, run "coxswain stop" and "coxswain start"');
+    throw new ClusterError(
+      'not-up',
+      problem,
+      advice`as the user who created it, run ${coxswain('stop')} and ${coxswain('start')}`,
+    );
   }
   return { pid, config: { ...config, key: config.key } };
 }

@@ -6,6 +6,7 @@ import { request as httpRequest, type ClientRequest, type IncomingMessage } from
 import { connect, type Socket } from 'node:net';
 import path from 'node:path';
 import { json, text } from 'node:stream/consumers';
+import { advice, coxswain } from '../base/advice.ts';
 import { errorCode, errorMessage, ignoreErrno } from '../base/errors.ts';
 import { canConnect } from '../base/http/can-connect.ts';
 import { responseTo } from '../base/http/client-response.ts';
@@ -58,7 +59,7 @@ export function connectToService(cache: BuildCache, hasOwnContext: boolean): Pro
 }
 
 function startError(cache: BuildCache, reason: string): ClusterError {
-  const fix = `see ${cache.pathOf(cacheParts.log)}; if the build cache is damaged, "coxswain prune" removes it`;
+  const fix = advice`see ${cache.pathOf(cacheParts.log)}; if the build cache is damaged, ${coxswain('prune')} removes it`;
   return new ClusterError('boot-failed', `cannot start the build engine: ${reason}`, fix);
 }
 

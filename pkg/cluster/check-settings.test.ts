@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
+import { formatAdvice } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { createCa } from '../pki/certificates.ts';
@@ -46,9 +47,13 @@ function rig(driver: DriverName = 'namespaces') {
       },
     };
   };
-  const cluster = new LocalCluster(at('state'), quietHost(backendOf, { print: (line) => void lines.push(line) }), {
-    driver,
-  });
+  const cluster = new LocalCluster(
+    at('state'),
+    quietHost(backendOf, { print: (line) => void lines.push(formatAdvice(line)) }),
+    {
+      driver,
+    },
+  );
   return { cluster, boots, lines, start: (text = '{}') => cluster.start({}, specOf(text)) };
 }
 

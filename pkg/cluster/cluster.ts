@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { SystemClock } from '../base/clock.ts';
 import { attempt, errorMessage } from '../base/errors.ts';
@@ -296,9 +297,9 @@ export class LocalCluster {
     // Images can be loaded in advance, for the nodes that the directory will get.
     const needsNodes = (feature !== 'load' && feature !== 'image') || !existsSync(layoutOf(this.stateDirectory));
     if (status.state === 'none' && needsNodes)
-      throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
+      throw new ClusterError('not-up', 'no cluster is up', advice`run ${coxswain('create')}`);
     if (status.state === 'stopped')
-      throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
+      throw new ClusterError('not-up', 'the cluster is not running', advice`run ${coxswain('start')} first`);
     return { ...status, backend };
   }
 
@@ -397,13 +398,13 @@ export class LocalCluster {
     const upgradingTo = this.record?.upgradingTo;
     if (upgradingTo !== undefined) {
       const problem = `the change to Kubernetes ${upgradingTo} is unfinished`;
-      throw new ClusterError('command-failed', problem, 'run "coxswain upgrade" to resume it');
+      throw new ClusterError('command-failed', problem, advice`run ${coxswain('upgrade')} to resume it`);
     }
     const { backend, nodes } = await this.#running(feature);
     const off = nodes.filter(({ isUp }) => !isUp).map(hostnameOfNode);
     if (off.length === 0) return backend;
     const problem = `not all nodes are running: ${off.join(', ')}`;
-    throw new ClusterError('not-up', problem, 'run "coxswain start", then repeat the command');
+    throw new ClusterError('not-up', problem, advice`run ${coxswain('start')}, then repeat the command`);
   }
 
   /** Locks this running cluster while `create` starts a copy of it with the given settings and options. */
@@ -421,7 +422,7 @@ export class LocalCluster {
       }
       const { spec, warnings } = withoutGonePaths(record.spec, this.stateDirectory);
       const { mounts, notices } = forkedMounts(spec, requestedMounts);
-      for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
+      for (const warning of warnings) this.#host.print(advice`Warning: ${warning}`);
       for (const notice of notices) this.#host.print(notice);
       const inherited = {
         ...settingsWith(spec, 'isForked'),

@@ -3,12 +3,11 @@ import path from 'node:path';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { poll } from '../host/poll.ts';
-import { withClusterSelector } from './named/fix-commands.ts';
 import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
 import { withContext } from './contexts/kubeconfig-text.ts';
 import { NamedClusters } from './clusters.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
-import { MachineError, startCluster } from './library.ts';
+import { startCluster } from './library.ts';
 import { chooseDriver } from './drivers/drivers.ts';
 import { fakeBackend, quietHost, startedCluster } from './testing/fake-backend.ts';
 import type { BackendContext, ClusterBackend, StartedCluster } from './drivers/backend.ts';
@@ -223,20 +222,7 @@ test('a driver without subordinate IDs is chosen only if it is named, or if no o
   expect(await chooseDriver({ driver: 'namespaces' }, '/state', withDocker)).toMatchObject({ driver: 'namespaces' });
 });
 
-test('suggested commands select the right cluster', () => {
-  const advice = '"coxswain start" or "coxswain shell w1-k8s", not "coxswain delete other" or "coxswain doctor"';
-  expect(withClusterSelector({ name: 'default' }, advice)).toBe(advice);
-  expect(withClusterSelector({ name: 'dev' }, advice)).toBe(
-    '"coxswain start --name=dev" or "coxswain shell --name=dev w1-k8s", not "coxswain delete other" or "coxswain doctor"',
-  );
-  expect(withClusterSelector({ stateDirectory: 'a b' }, '"coxswain create"')).toBe(
-    `"coxswain cluster up --state-dir='a b'"`,
-  );
-});
-
-test('the library keeps its former names, and validates the driver before it starts anything', async () => {
-  const error = new MachineError('timeout', 'cause', 'fix');
-  expect([error instanceof ClusterError, error.name]).toEqual([true, 'MachineError']);
+test('the library validates the driver before it starts anything', async () => {
   const stateDirectory = path.join(home, 'state');
   await expect(startCluster({ stateDirectory, driver: 'vagrant', quick: true })).rejects.toThrow(
     /^quick: not supported by the vagrant driver/,

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { aboutCluster, advice, type Advice, coxswain } from '../base/advice.ts';
 import { errorMessage } from '../base/errors.ts';
 import { syncDirectory } from '../base/files/replace-file.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
@@ -64,7 +65,7 @@ export interface ClusterSummary {
   readonly nodes?: number;
   readonly server?: string;
   /** Why the status is unknown, or degraded although the nodes run. */
-  readonly error?: string;
+  readonly error?: Advice;
 }
 
 const serverOf = (record?: StoredRecord): string | undefined =>
@@ -139,7 +140,7 @@ export class NamedClusters {
       'not-up',
       `there is no cluster named "${name}"`,
       names.length === 0
-        ? `run "coxswain create${name === defaultName ? '' : ` ${name}`}"; clusters that were created with sudo need sudo`
+        ? advice`run ${name === defaultName ? coxswain('create') : aboutCluster({ name }, coxswain('create'))}; clusters that were created with sudo need sudo`
         : `select one of your clusters with --name: ${names.join(', ')}`,
     );
   }
@@ -165,7 +166,9 @@ export class NamedClusters {
       ...(record?.upgradingTo !== undefined && { upgradingTo: record.upgradingTo }),
       ...(nodes.length > 0 && { nodesUp, nodes: nodes.length }),
       ...(server !== undefined && { server }),
-      ...(exited.length > 0 && { error: `${exited.join(' and ')} exited; run "coxswain start ${name}"` }),
+      ...(exited.length > 0 && {
+        error: advice`${exited.join(' and ')} exited; run ${aboutCluster({ name }, coxswain('start'))}`,
+      }),
     };
   }
 
@@ -183,7 +186,7 @@ export class NamedClusters {
       throw new ClusterError(
         'boot-failed',
         `a cluster named "${name}" already exists`,
-        `choose another name, start it with "coxswain start ${name}", or delete it with "coxswain delete ${name}"`,
+        advice`choose another name, start it with ${aboutCluster({ name }, coxswain('start'))}, or delete it with ${aboutCluster({ name }, coxswain('delete'))}`,
       );
   }
 
@@ -197,7 +200,7 @@ export class NamedClusters {
     const addContext = (): Promise<void> =>
       this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
         if (!(err instanceof ClusterError)) throw err;
-        const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
+        const fix = advice`${err.advice}. The cluster is running; ${aboutCluster({ name }, coxswain('kubeconfig', '--merge'))} adds its context`;
         throw new ClusterError(err.code, err.message, fix, { cause: err });
       });
     const creation = cluster.locked(async () => {
@@ -221,7 +224,7 @@ export class NamedClusters {
       throw new ClusterError(
         'not-up',
         `the creation of the cluster "${name}" did not finish`,
-        'run the same "coxswain create" command again',
+        'run the same command again',
       );
     });
   }

@@ -186,7 +186,7 @@ export async function runAgent(): Promise<void> {
     send({ type: 'result', value: await run(params) });
   } catch (err) {
     if (err instanceof OptionError) send({ type: 'bad-option', text: err.message });
-    else if (err instanceof ClusterError) send({ type: 'error', code: err.code, text: err.message, fix: err.fix });
+    else if (err instanceof ClusterError) send({ type: 'error', code: err.code, text: err.message, fix: err.advice });
     else throw err;
   } finally {
     process.stdin.destroy();

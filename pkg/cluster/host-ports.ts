@@ -1,6 +1,7 @@
 /** Checks that the host can provide the ports of a cluster, and waits until its port mappings are published. */
 import { utimes } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { advice, type Advice, coxswain } from '../base/advice.ts';
 import { errorCode, errorMessage } from '../base/errors.ts';
 import { isFreePort } from '../base/http/free-port.ts';
 import type { Environment } from '../host/host-user.ts';
@@ -161,10 +162,10 @@ async function publishThroughEngine(
 export async function publishMappings(
   cluster: MappedCluster,
   mappings: readonly PortMapping[],
-): Promise<readonly string[]> {
+): Promise<readonly Advice[]> {
   if (!(await waitForMappings(cluster, mappings)))
-    return ['the port mappings are not in effect; run "coxswain stop" and "coxswain start"'];
-  const warnings: string[] = [];
+    return [advice`the port mappings are not in effect; run ${coxswain('stop')} and ${coxswain('start')}`];
+  const warnings: Advice[] = [];
   const denied: PortMapping[] = [];
   for (const mapping of mappings.filter((each) => rowOf(cluster, each)?.port === undefined)) {
     const code = await listenError(mapping);
@@ -173,7 +174,7 @@ export async function publishMappings(
     if (code === 'EACCES') denied.push(mapping);
     else
       warnings.push(
-        `${hostEndOf(mapping)} is not published: it is not available on this host; free it, then run "coxswain start"`,
+        advice`${hostEndOf(mapping)} is not published: it is not available on this host; free it, then run ${coxswain('start')}`,
       );
   }
   const reason = denied.length === 0 ? undefined : await publishThroughEngine(cluster, mappings, denied);

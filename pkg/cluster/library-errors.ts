@@ -1,6 +1,6 @@
+import { type Advice, formatAdvice } from '../base/advice.ts';
 import { OptionError } from '../base/option-error.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import { withClusterSelector } from './named/fix-commands.ts';
 import { settingRows } from '../cluster-model/settings/cluster-spec.ts';
 
 const optionsByFlag = new Map<unknown, string | false>([
@@ -20,12 +20,12 @@ function withOptionNames(text: string): string {
 }
 
 /** Makes advice name the options of `startCluster()` instead of flags, and makes its commands select this cluster. */
-export function rewordText(text: string, stateDirectory: string): string {
-  return withClusterSelector({ stateDirectory }, withOptionNames(text));
+export function rewordText(text: Advice, stateDirectory: string): string {
+  return withOptionNames(formatAdvice(text, { cluster: { stateDirectory } }));
 }
 
 export function rewordForLibrary(err: unknown, stateDirectory: string): unknown {
   if (err instanceof OptionError) return new OptionError(withOptionNames(err.message));
   if (!(err instanceof ClusterError)) return err;
-  return Object.assign(err, { fix: rewordText(err.fix, stateDirectory) });
+  return Object.assign(err, { fix: rewordText(err.advice, stateDirectory) });
 }

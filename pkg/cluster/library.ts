@@ -12,8 +12,6 @@ export type {
 export {
   ClusterError,
   type ClusterErrorCode,
-  /** @deprecated Use `ClusterError`. */
-  ClusterError as MachineError,
 } from '../cluster-model/contracts/cluster-error.ts';
 export type {
   Cluster,
@@ -21,7 +19,5 @@ export type {
   CommandOptions,
   CommandResult,
   StopOptions,
-  /** @deprecated Use `ClusterNode`. */
-  ClusterNode as Machine,
 } from '../cluster-model/contracts/node.ts';
 export { startCluster, type ClusterOptions } from './library/start-cluster.ts';

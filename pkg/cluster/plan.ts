@@ -1,4 +1,5 @@
 /** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
+import { advice, coxswain } from '../base/advice.ts';
 import type { VersionChoice } from '../api/features/fallback-version.ts';
 import { isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
@@ -180,12 +181,12 @@ function specOfCopy(
 
 /** Workers can be added and removed, but the control plane is fixed when the cluster is created. */
 function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: CompleteSpec): void {
-  const orDelete = 'or delete it with "coxswain delete"';
+  const orDelete = advice`or delete it with ${coxswain('delete')}`;
   if (quick === true && !present.quick) {
     throw new ClusterError(
       'boot-failed',
       'the existing cluster is not a quick cluster',
-      `omit --quick to keep using it, ${orDelete}`,
+      advice`omit --quick to keep using it, ${orDelete}`,
     );
   }
   if (controlPlanes !== undefined && controlPlanes !== present.controlPlanes) {
@@ -193,7 +194,7 @@ function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: Comple
     throw new ClusterError(
       'boot-failed',
       `the existing cluster has ${present.controlPlanes} control-plane ${nodes}, not ${controlPlanes}`,
-      `omit --control-planes to keep using it, ${orDelete}`,
+      advice`omit --control-planes to keep using it, ${orDelete}`,
     );
   }
 }
@@ -203,7 +204,7 @@ function rejectOtherApiPort({ apiPort }: ClusterSpec, present: CompleteSpec): vo
   throw new ClusterError(
     'port-taken',
     `the API server runs on port ${present.apiPort}, and can move to port ${apiPort} only while the cluster is stopped`,
-    'run "coxswain stop" first, or omit --api-port',
+    advice`run ${coxswain('stop')} first, or omit --api-port`,
   );
 }
 
@@ -227,11 +228,11 @@ function versionAfterReset(
     throw new ClusterError(
       'command-failed',
       'release 1.36.0 created this cluster, and did not record its settings',
-      'run "coxswain delete" and "coxswain create" for a new cluster',
+      advice`run ${coxswain('delete')} and ${coxswain('create')} for a new cluster`,
     );
   }
   if (record === undefined || observed.state === 'none') {
-    throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
+    throw new ClusterError('not-up', 'there is no cluster to reset', advice`run ${coxswain('create')}`);
   }
   const own = record.spec.kubernetesVersion;
   const saved = observed.saved?.kubernetesVersion ?? own;

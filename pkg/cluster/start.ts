@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { advice, type Advice, coxswain, joinAdvice } from '../base/advice.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { isAtLeast } from '../base/kubernetes-version.ts';
@@ -11,7 +12,7 @@ import { stepRunner } from '../host/step-runner.ts';
 import { rejectInheritedMounts } from './migration/shared-mounts.ts';
 import { hasSetting, withChanges } from '../cluster-model/settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../cluster-model/settings/range-conflicts.ts';
-import { resumeHint } from './modes/kubeadm/run-kubeadm.ts';
+import { withoutResumeHint } from './modes/kubeadm/run-kubeadm.ts';
 import { checkConflicts } from '../cluster-model/settings/setting-conflicts.ts';
 import { hasRecord, writeRecord } from '../cluster-model/state/cluster-record.ts';
 import { reportFullDisk } from '../cluster-model/state/disk-full.ts';
@@ -34,8 +35,8 @@ interface PlanRun {
   readonly host: ClusterHost;
 }
 
-function warn(host: ClusterHost, warnings: readonly string[]): void {
-  for (const warning of warnings) host.print(`Warning: ${warning}`);
+function warn(host: ClusterHost, warnings: readonly Advice[]): void {
+  for (const warning of warnings) host.print(advice`Warning: ${warning}`);
 }
 
 /** Throws if a cluster cannot start with its settings, before anything is created or stopped. */
@@ -87,7 +88,7 @@ async function publishPorts(run: PlanRun): Promise<void> {
   const problems = ports.length > 0 || hadPorts ? await publishMappings(run, ports) : [];
   if (problems.length > 0 && run.request.changes.ports !== undefined) {
     const fix = (await privilegedPortsFix(run.backend)) ?? 'choose other host ports with --port';
-    throw new ClusterError('port-taken', problems.join('; '), fix);
+    throw new ClusterError('port-taken', 'some ports are not published', joinAdvice([...problems, fix], '; '));
   }
   warn(run.host, problems);
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
@@ -102,7 +103,7 @@ async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster
   if (hasSetting(spec, 'apiPort') && apiPort !== (request.changes.apiPort ?? apiPort))
     host.print(`Keeping API server port ${apiPort}: it can change only while the cluster is stopped`);
   if (plan.version === undefined && upgradingTo !== undefined)
-    host.print(`The change to Kubernetes ${upgradingTo} is unfinished. Run "coxswain upgrade" to resume it.`);
+    host.print(advice`The change to Kubernetes ${upgradingTo} is unfinished. Run ${coxswain('upgrade')} to resume it.`);
   await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, isComplete: true });
 }
 
@@ -145,8 +146,7 @@ export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promis
     const hadNodes = hasRecord(stateDirectory);
     await remove().catch((failure: unknown) => print(`Cannot remove the incomplete cluster: ${errorMessage(failure)}`));
     if (!isNodeFailure(cause) || !hadNodes) throw cause;
-    const advice = cause.fix.replace(`; ${resumeHint}`, '');
-    const fix = `${advice}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
+    const fix = advice`${withoutResumeHint(cause.advice)}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
     throw new ClusterError(cause.code, cause.message, fix, { cause });
   }
 }

@@ -2,6 +2,7 @@
  * A state directory has two kubeconfigs. `kubeconfig` is for the user, who may select another context in it, or remove
  * it. Coxswain connects only with the other one, which has nothing but the administrator of this cluster.
  */
+import { advice, coxswain } from '../base/advice.ts';
 import { attempt } from '../base/errors.ts';
 import { replaceFileSync } from '../base/files/replace-file.ts';
 import { adminFile } from '../cluster-model/config/quick-node.ts';
@@ -37,7 +38,7 @@ function recoverConnection(stateDirectory: string): string | undefined {
 export function readConnection(stateDirectory: string): string {
   const text = stateFiles.connection.read(stateDirectory) ?? recoverConnection(stateDirectory);
   if (text !== undefined) return text;
-  throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
+  throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', advice`run ${coxswain('start')}`);
 }
 
 /** Returns the path of that kubeconfig, and writes it first for a cluster of release 2.4.0 or earlier. */

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, type Advice, coxswain } from '../base/advice.ts';
 import { OptionError } from '../base/option-error.ts';
 import { replaceFile } from '../base/files/replace-file.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
@@ -96,10 +97,10 @@ export function checkMountPoints(mounts: readonly HostMount[]): void {
 
 export interface UsableSettings<Spec> {
   readonly spec: Spec;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Advice[];
 }
 
-const remountFix = 'restore it, or replace the mounts with "coxswain start --mount=none" or another --mount';
+const remountFix = advice`restore it, or replace the mounts with ${coxswain('start', '--mount=none')} or another --mount`;
 
 function lostFileError({ arg, hostPath }: FlagFile): ClusterError {
   return new ClusterError('bad-file', `${flagOf(arg)} needs ${hostPath}, which no longer exists`, remountFix);
@@ -126,7 +127,8 @@ export function withoutGoneCas<Spec extends ClusterSpec>(spec: Spec): UsableSett
   return {
     spec: { ...spec, caFiles: spec.caFiles?.filter((file) => !gone.includes(file)) },
     warnings: gone.map(
-      (file) => `${file} no longer exists, so nodes do not trust it; "coxswain start --ca=none" clears the list`,
+      (file) =>
+        advice`${file} no longer exists, so nodes do not trust it; ${coxswain('start', '--ca=none')} clears the list`,
     ),
   };
 }

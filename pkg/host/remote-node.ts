@@ -1,3 +1,4 @@
+import type { Advice } from '../base/advice.ts';
 import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
 import { checkResult } from './run-command.ts';
 import { scriptCommand } from './shell-script.ts';
@@ -11,7 +12,7 @@ export function writeFileCommand(file: string, mode: number): readonly string[] 
 export abstract class RemoteNode {
   abstract readonly name: string;
   /** What to suggest if a command fails. */
-  protected abstract readonly fix: string;
+  protected abstract readonly fix: Advice;
   abstract exec(command: readonly string[], options?: Pick<CommandOptions, 'input'>): Promise<CommandResult>;
 
   /** Returns the command's output. Throws if it fails. */

@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 import { pipeline, type Readable } from 'node:stream';
+import type { Advice } from '../base/advice.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
 import { onAbort } from '../base/signals.ts';
@@ -63,7 +64,7 @@ export function runCommand(
 export async function mustRun(
   program: string,
   args: readonly string[],
-  options: CommandOptions & { readonly fix?: string } = {},
+  options: CommandOptions & { readonly fix?: Advice } = {},
 ): Promise<string> {
   return checkResult([program, ...args], await runCommand(program, args, options), options.fix);
 }
@@ -75,7 +76,7 @@ function describeCommand(command: readonly string[]): string {
 }
 
 /** Returns the output of a command that has succeeded, and throws with the last lines of one that has failed. */
-export function checkResult(command: readonly string[], result: CommandResult, fix?: string): string {
+export function checkResult(command: readonly string[], result: CommandResult, fix?: Advice): string {
   if (result.code !== 0) {
     const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-6).join('\n');
     throw new ClusterError(

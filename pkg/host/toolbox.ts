@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import type { Advice } from '../base/advice.ts';
 import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
 import { clusterDirectories, coveredPaths } from './covered-paths.ts';
 import { findExecutable } from './find-executable.ts';
@@ -129,7 +130,7 @@ export class Toolbox {
 }
 
 export interface ToolOptions extends CommandOptions {
-  readonly fix?: string;
+  readonly fix?: Advice;
   readonly prefix?: readonly string[];
 }
 

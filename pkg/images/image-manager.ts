@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import type { Environment } from '../host/host-user.ts';
@@ -94,7 +95,11 @@ export class ImageManager {
   async #withWork<T>(progress: Progress, use: (work: Work) => Promise<T>): Promise<T> {
     const { places, listUsers, run, signal, startJanitor } = this.#host;
     if (!existsSync(path.join(places.layout, 'index.json'))) {
-      throw new ClusterError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+      throw new ClusterError(
+        'not-up',
+        'there is no cluster to load images into',
+        advice`run ${coxswain('create')} first`,
+      );
     }
     const directory = newWorkDirectory(this.#cache);
     const endJanitor = startJanitor?.(directory);
@@ -223,7 +228,11 @@ export class ImageManager {
       const image = clusterBlobStores(work.places).image(namedRow(name, { digest }));
       if (image === undefined) {
         const problem = `the nodes do not have all blobs of ${reference}`;
-        throw new ClusterError('command-failed', problem, 'load the image with "coxswain load", and tag it again');
+        throw new ClusterError(
+          'command-failed',
+          problem,
+          advice`load the image with ${coxswain('load')}, and tag it again`,
+        );
       }
       const [tagged] = await this.#add(work, [await this.#stageStored(work, image)], hostPlatform().architecture);
       return must(tagged, 'one image was added');
@@ -273,7 +282,7 @@ export class ImageManager {
   #usersForRemoval(): Promise<readonly ImageUser[]> {
     return this.#host.listUsers().catch((cause: unknown) => {
       const problem = 'cannot find out whether pods use the images, because the API server does not respond';
-      throw new ClusterError('not-up', problem, 'run "coxswain start", or pass --force', { cause });
+      throw new ClusterError('not-up', problem, advice`run ${coxswain('start')}, or pass --force`, { cause });
     });
   }
 }

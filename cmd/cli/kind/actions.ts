@@ -2,6 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { aboutCluster, advice, coxswain } from '../../../pkg/base/advice.ts';
 import { version as coxswainVersion } from '../../../package.json';
 import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
@@ -48,7 +49,7 @@ const fileOf = (line: CommandLine): string | undefined =>
 
 function existing(line: CommandLine, session: Session): { readonly clusters: NamedClusters; readonly name: string } {
   const [{ clusters, names }, name] = [kindClusters(session), nameOf(line)];
-  session.selector = { name, isAmbiguous: true };
+  session.selector = { name };
   if (names.includes(name)) return { clusters, name };
   const fix = names.length === 0 ? 'run "kind create cluster"' : `select a cluster with --name: ${names.join(', ')}`;
   throw new ClusterError('not-up', `no nodes found for cluster "${name}"`, fix);
@@ -92,7 +93,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
     throw new ClusterError(
       'boot-failed',
       `node(s) already exist for a cluster with the name "${name}"`,
-      `run "kind delete cluster --name ${name}", or "coxswain start ${name}" if it is stopped`,
+      advice`run "kind delete cluster --name ${name}", or ${aboutCluster({ name }, coxswain('start'))} if it is stopped`,
     );
   const request = await checkRequest({ ...config, spec, from, kubeconfig: fileOf(line) }, session);
   await createNamed(line, session, { ...request, name }, profiles.kind, () => connectContainers(name, session));
@@ -101,11 +102,13 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {
   const { clusters, names } = kindClusters(session);
   for (const name of wanted) {
-    session.selector = { name, isAmbiguous: true };
+    session.selector = { name };
     session.print(`Deleting cluster "${name}" ...`);
     if (names.includes(name)) await clusters.delete(name, fileOf(line), { podsMsMax });
     else if (clusters.names().includes(name))
-      session.warn(`keeping the cluster "${name}", which kind did not create; "coxswain delete" deletes it`);
+      session.warn(
+        advice`keeping the cluster "${name}", which kind did not create; ${aboutCluster({ name }, coxswain('delete'))} deletes it`,
+      );
   }
 }
 

@@ -1,8 +1,8 @@
 /** `coxswain kind`, which accepts kind's command line. */
+import { advice, formatAdvice } from '../../../pkg/base/advice.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
-import { withClusterSelector } from '../../../pkg/cluster/named/fix-commands.ts';
 import { parseCommandLine, type CommandRow } from '../command-line.ts';
 import { commandHelp, twoColumns } from '../help.ts';
 import { namedReports } from '../reports.ts';
@@ -87,9 +87,10 @@ export async function runKind(argv: readonly string[]): Promise<void> {
     await run(argv, (isQuiet) => (session = new Session(namedReports, isQuiet ? 'none' : 'stderr')));
   } catch (err) {
     // The messages of these errors include their causes.
-    const message = err instanceof ClusterError || err instanceof OptionError ? err.message : errorMessage(err);
-    const fix = err instanceof ClusterError ? `fix: ${err.fix}\n` : '';
-    process.stderr.write(withClusterSelector(session?.selector, `ERROR: ${message}\n${fix}`));
+    const cause = err instanceof ClusterError ? err.message : errorMessage(err);
+    const message = err instanceof OptionError ? err.advice : cause;
+    const fix = err instanceof ClusterError ? advice`fix: ${err.advice}\n` : '';
+    process.stderr.write(formatAdvice(advice`ERROR: ${message}\n${fix}`, { cluster: session?.selector }));
     process.exitCode = 1;
   }
 }

@@ -1,6 +1,7 @@
 // A back end that records each call that would change a cluster, with the cluster's directory.
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { advice, coxswain } from '../../../pkg/base/advice.ts';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/drivers/backend.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
@@ -138,7 +139,8 @@ export class RecordingBackends {
     const label = stateDirectory.includes('/clusters/') ? path.basename(stateDirectory) : stateDirectory;
     const note: Note = async (call, ...args) => {
       this.#host.record([`[${label}]`, call, ...args.map((value) => JSON.stringify(value))].join(' '));
-      if (this.#fails(call)) throw new ClusterError('command-failed', `${call} failed`, 'run "coxswain status"');
+      if (this.#fails(call))
+        throw new ClusterError('command-failed', `${call} failed`, advice`run ${coxswain('status')}`);
     };
     const nodes = (): readonly PoweredNode[] => this.#nodes.get(stateDirectory) ?? [];
     const dashboardUrl = spec.driver === 'namespaces' ? 'http://127.0.0.1:40000/dashboard/' : undefined;

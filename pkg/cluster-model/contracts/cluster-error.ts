@@ -1,3 +1,5 @@
+import { advice, type Advice, coxswain, formatAdvice } from '../../base/advice.ts';
+
 /** The kind of a ClusterError. */
 export type ClusterErrorCode =
   | 'missing-program'
@@ -12,15 +14,17 @@ export type ClusterErrorCode =
 
 /** An error from starting or managing a cluster. `message` describes the cause, and `fix` suggests what to do. */
 export class ClusterError extends Error {
-  /** The former class name, kept because callers may compare with it. Prefer `instanceof ClusterError`. */
-  override readonly name = 'MachineError';
+  override readonly name = 'ClusterError';
   readonly code: ClusterErrorCode;
-  /** The suggested fix. */
+  /** The suggested fix. In an error from the library, its commands select the cluster. */
   readonly fix: string;
-  constructor(code: ClusterErrorCode, message: string, fix: string, options?: ErrorOptions) {
+  /** The same fix, with its commands as data. */
+  readonly advice: Advice;
+  constructor(code: ClusterErrorCode, message: string, fix: Advice, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
-    this.fix = fix;
+    this.fix = formatAdvice(fix);
+    this.advice = fix;
   }
 }
 
@@ -31,5 +35,5 @@ export function isNodeFailure(err: unknown): err is ClusterError {
 
 /** `subject` is the cluster, or the name of a node. */
 export function notRunningError(subject = 'the cluster'): ClusterError {
-  return new ClusterError('not-up', `${subject} is not running`, 'run "coxswain start"');
+  return new ClusterError('not-up', `${subject} is not running`, advice`run ${coxswain('start')}`);
 }

@@ -1,4 +1,5 @@
 /** The commands that each driver supports. The settings table says which settings it supports. */
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { ClusterError } from './cluster-error.ts';
 
@@ -31,7 +32,7 @@ interface DriverTraits {
   /** Address ranges that the driver itself uses. */
   readonly ownRanges?: readonly { readonly cidr: string; readonly use: string }[];
   /** Alternatives to missing commands and flags, where one is better than changing the driver. */
-  readonly alternatives?: Readonly<Record<string, string>>;
+  readonly alternatives?: Readonly<Record<string, Advice>>;
 }
 
 const upgradeByHand =
@@ -48,7 +49,7 @@ export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
     alternatives: {
       '--offline': 'omit the flag and unset COXSWAIN_OFFLINE, or use another driver',
       load: 'push the image to a registry that the nodes can reach',
-      image: 'run crictl on each node ("coxswain shell NODE crictl images")',
+      image: advice`run crictl on each node (${coxswain('shell', 'NODE', 'crictl', 'images')})`,
       'image build': 'build the image with Docker or Podman, and push it to a registry that the nodes can reach',
       upgrade: upgradeByHand,
       'upgrade --kubernetes-version':
@@ -72,7 +73,7 @@ export function parseDriver(name: string): DriverName {
 export function unsupportedError(what: string, driver: DriverName, others: readonly DriverName[]): OptionError {
   const flags = others.map((other) => `--driver=${other}`).join(' or ');
   const fix = driverTraits[driver].alternatives?.[what] ?? `create the cluster with ${flags}`;
-  return new OptionError(`${what}: not supported by the ${driver} driver; ${fix}`);
+  return new OptionError(advice`${what}: not supported by the ${driver} driver; ${fix}`);
 }
 
 /** The docker driver of releases 1.36.0 and 2.0.0 created a container for each node. */

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { Advice } from '../../base/advice.ts';
 import type { WorkloadCluster } from './workload-cluster.ts';
 
 /** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
@@ -32,7 +33,7 @@ export interface ClusterNode {
   /** Whether the processes of a node that is up are paused. */
   readonly isPaused?: boolean | undefined;
   /** Instructions for reading the kubelet's log, for use in error messages. */
-  readonly kubeletLog: string;
+  readonly kubeletLog: Advice;
   /** The CRI socket, if the container runtime is not containerd. */
   readonly criSocket?: string;
   /** Whether the node stores its files on the host's disk. */
@@ -132,8 +133,6 @@ export interface Cluster extends WorkloadCluster {
   readonly kubeconfigFile: string;
   /** The nodes, to run commands on or to power off. */
   readonly nodes: readonly ClusterNode[];
-  /** @deprecated Use `nodes`. */
-  readonly machines: readonly ClusterNode[];
   /** Saves the cluster to a file for the option `from`, as `coxswain save` does. The file contains private keys. */
   saveTo(file: string): Promise<void>;
   /**

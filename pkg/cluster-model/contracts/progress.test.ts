@@ -1,3 +1,4 @@
+import { formatAdvice } from '../../base/advice.ts';
 import { Progress } from './progress.ts';
 
 beforeEach(() => void jest.useFakeTimers());
@@ -6,7 +7,7 @@ afterEach(() => void jest.useRealTimers());
 test('without a terminal, a logged phase prints its status only while it is slow, and repeats it rarely', async () => {
   const lines: string[] = [];
   const progress = new Progress(
-    (text) => lines.push(text.trim().replace(/ +/g, ' ')),
+    (text) => lines.push(formatAdvice(text).trim().replace(/ +/g, ' ')),
     () => 0,
   );
   await progress.loggedPhase('quick', async (detail) => detail('reading'));

@@ -1,14 +1,16 @@
+import { advice, type Advice } from '../../base/advice.ts';
+
 const logIntervalMs = 2_000;
 /** A status that has not changed is repeated after this many intervals. */
 const quietTicksMax = 5;
 
 /** Prints one line for each phase of a command, with its duration. */
 export class Progress {
-  readonly write: (text: string) => void;
+  readonly write: (text: Advice) => void;
   readonly isTerminal: boolean;
   readonly #nowMs: () => number;
   readonly #startMs: number;
-  constructor(write: (text: string) => void, nowMs = (): number => performance.now(), terminal = false) {
+  constructor(write: (text: Advice) => void, nowMs = (): number => performance.now(), terminal = false) {
     this.write = write;
     this.#nowMs = nowMs;
     this.#startMs = nowMs();
@@ -51,8 +53,8 @@ export class Progress {
   }
 
   /** Prints a line during a phase. */
-  note(text: string): void {
-    this.write(`${this.isTerminal ? '\r\x1b[2K' : ''}${text}\n`);
+  note(text: Advice): void {
+    this.write(advice`${this.isTerminal ? '\r\x1b[2K' : ''}${text}\n`);
   }
 
   #line(mark: string, title: string, startedMs: number): void {

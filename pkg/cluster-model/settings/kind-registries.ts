@@ -1,5 +1,6 @@
 /** Translates the registry settings in the containerdConfigPatches of a kind file. */
 import { parse, TomlError } from 'smol-toml';
+import { advice, coxswain } from '../../base/advice.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { Fields } from './config-fields.ts';
@@ -39,7 +40,11 @@ function applyRegistry(registry: Fields, result: Translation): void {
     mirrors.mapping(name).strings('endpoint', (url, source) => addMirror(name, url, source, result));
   for (const name of configs.names) {
     const config = configs.mapping(name);
-    reject(config, 'auth', `run "docker login ${name}", and pass --registry-login ${name} to "coxswain start"`);
+    reject(
+      config,
+      'auth',
+      advice`run "docker login ${name}", and pass --registry-login ${name} to ${coxswain('start')}`,
+    );
     // Certificates do not matter for plain HTTP.
     const isPlain =
       /^(localhost|127\.0\.0\.1):/.test(name) || result.mirrors.some(({ url }) => url === `http://${name}`);

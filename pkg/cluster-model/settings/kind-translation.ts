@@ -1,3 +1,4 @@
+import { advice, type Advice } from '../../base/advice.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
@@ -31,17 +32,17 @@ export class Translation {
 }
 
 /** The error for a part of a kind file that a cluster of Coxswain cannot have. */
-export function unsupported(source: string, reason: string): OptionError {
-  return new OptionError(`${source} is not supported: ${reason}; remove it`);
+export function unsupported(source: string, reason: Advice): OptionError {
+  return new OptionError(advice`${source} is not supported: ${reason}; remove it`);
 }
 
 /** Throws for a field unless it is unset, is empty or has one of the `honored` values. */
-export function reject(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
+export function reject(fields: Fields, name: string, reason: Advice, ...honored: readonly JsonValue[]): void {
   const value = fields.value(name);
   if (value === undefined || honored.includes(value) || isEmpty(value)) return;
   throw unsupported(fields.pathOf(name), reason);
 }
 
-export function rejectOthers(fields: Fields, used: readonly string[], reason: string): void {
+export function rejectOthers(fields: Fields, used: readonly string[], reason: Advice): void {
   for (const name of fields.names) if (!used.includes(name)) reject(fields, name, reason);
 }

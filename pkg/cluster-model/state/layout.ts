@@ -3,6 +3,7 @@
  * one in which the user has a `bin`, `cache` or `lab`, so host/removal.ts removes only what is declared here.
  */
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { isTemporaryName } from '../../base/files/replace-file.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
@@ -13,7 +14,7 @@ import * as formats from './formats.ts';
 import { StoredFile, StoredPath } from './stored-file.ts';
 
 const { listFormat, textFormat } = formats;
-const restoreOrDelete = 'restore the file, or remove the cluster with "coxswain delete"';
+const restoreOrDelete = advice`restore the file, or remove the cluster with ${coxswain('delete')}`;
 
 /** Where the Makefile, `coxswain cluster` and `startCluster()` keep their cluster. */
 export const defaultStateDirectory = '.coxswain';

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
+import type { Advice } from '../../base/advice.ts';
 import { attempt, errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -31,7 +32,7 @@ export interface FileOptions {
   /** Lets only the owner read the file. */
   readonly isPrivate?: boolean;
   /** Says how to repair the file. Without it, a damaged file counts as missing, and the next start writes it again. */
-  readonly fix?: string;
+  readonly fix?: Advice;
 }
 
 /** A small file that has either its old or its new content after a power cut. */

@@ -1,4 +1,5 @@
 /** The calls from the command that takes a checkpoint or rolls back, to the agents on the nodes. All values are JSON. */
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
@@ -142,7 +143,10 @@ export function requireCheckpointName(name: string): void {
 }
 
 /** Returns the error for a rollback that has not begun. */
-export function cannotRollBack(reason: string, fix = 'take a new checkpoint, or run "coxswain reset"'): ClusterError {
+export function cannotRollBack(
+  reason: string,
+  fix: Advice = advice`take a new checkpoint, or run ${coxswain('reset')}`,
+): ClusterError {
   return new ClusterError('not-up', `cannot roll back, because ${reason}`, fix);
 }
 
@@ -150,6 +154,6 @@ export function cannotRestartPods(node: string): ClusterError {
   return new ClusterError(
     'not-up',
     `cannot restart the pods of ${node}: its kubelet is stopped, is upstream's, or is older than release 2.5.0`,
-    'run "coxswain start" or "coxswain upgrade", or take a checkpoint that does not restart pods',
+    advice`run ${coxswain('start')} or ${coxswain('upgrade')}, or take a checkpoint that does not restart pods`,
   );
 }

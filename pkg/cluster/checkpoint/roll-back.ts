@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../base/advice.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { WorkloadsNotReadyError } from '../readiness/wait-for-pods.ts';
 import { cannotRollBack, type CheckpointSummary, type ClusterAgents } from './contracts.ts';
@@ -52,7 +53,10 @@ async function restoreState(
 ): Promise<readonly string[]> {
   const stopped = await onAllNodes(agents, (node) => node.stopControllers());
   if (!stopped.includes(true)) {
-    throw cannotRollBack('kube-controller-manager is not running', 'run "coxswain start", and roll back again');
+    throw cannotRollBack(
+      'kube-controller-manager is not running',
+      advice`run ${coxswain('start')}, and roll back again`,
+    );
   }
   await onAllNodes(agents, (node) => node.holdStarts());
   for (let pass = 1; pass <= passesMax; pass++) {

@@ -1,3 +1,4 @@
+import type { Advice } from '../../base/advice.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../../builder/build-request.ts';
 import type { DockerEndpoint } from '../../builder/docker-endpoint.ts';
@@ -98,7 +99,7 @@ export interface ClusterBackend {
   /** Throws if the cluster lacks a feature. */
   require(feature: DriverFeature): void;
   /** Throws if the nodes cannot have the settings, before anything is stopped. Returns warnings. */
-  check(): Promise<readonly string[]>;
+  check(): Promise<readonly Advice[]>;
   /** Throws if a snapshot would lose data with this Kubernetes version, before anything is created. */
   checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
   /** Creates, starts or repairs the cluster, and resolves when every node is Ready. */

@@ -1,4 +1,5 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { dockerChecks, engineLogoutCheck } from './docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../../host/host-check.ts';
 import { logoutCheck } from '../../host/lingering.ts';
@@ -74,9 +75,9 @@ export interface DriverChoice {
 }
 
 /** Returns a warning for each feature that the chosen driver lacks on this host. */
-export function hostWarnings({ checks }: DriverChoice): readonly string[] {
+export function hostWarnings({ checks }: DriverChoice): readonly Advice[] {
   const warnings = checks.filter(({ status }) => status === 'warning');
-  return warnings.map(({ name, detail }) => `${name}: ${detail} ("coxswain doctor" explains the fix)`);
+  return warnings.map(({ name, detail }) => advice`${name}: ${detail} (${coxswain('doctor')} explains the fix)`);
 }
 
 /** Aligns the further lines of an error with its first one, which follows "failed: ". */

@@ -1,6 +1,7 @@
 /** The object that `startCluster()` returns. */
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
+import { type Advice, formatAdvice } from '../../base/advice.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { recordCluster } from '../../recording/record-on-failure.ts';
 import { noteCluster } from '../../recording/running-tests.ts';
@@ -72,7 +73,7 @@ class ClusterOperations {
       await this.#run((cluster) => cluster.checkpoint(this.#initial));
     } catch (cause) {
       const problem = `cannot reset the cluster, because its initial state was not saved: ${errorMessage(cause)}`;
-      const fix = cause instanceof ClusterError ? cause.fix : 'stop the cluster, and start another one';
+      const fix = cause instanceof ClusterError ? cause.advice : 'stop the cluster, and start another one';
       this.#initialError = new ClusterError('command-failed', problem, fix, { cause });
     }
   }
@@ -107,15 +108,15 @@ class ClusterOperations {
     const request = await readLibraryBuild(options, this.#running.stateDirectory);
     let output = '';
     const progress = new Progress((text) => {
-      output = (output + text).slice(-buildOutputCharactersMax);
+      output = (output + formatAdvice(text)).slice(-buildOutputCharactersMax);
       this.#host.progress.write(text);
     });
-    const host = { ...this.#host, progress, print: (line: string): void => progress.note(line) };
+    const host = { ...this.#host, progress, print: (line: Advice): void => progress.note(line) };
     try {
       await this.#run((cluster) => cluster.build(request), host);
     } catch (err) {
       if (!(err instanceof ClusterError) || output === '') throw err;
-      throw new ClusterError(err.code, `${err.message}\n${output.trimEnd()}`, err.fix, { cause: err.cause });
+      throw new ClusterError(err.code, `${err.message}\n${output.trimEnd()}`, err.advice, { cause: err.cause });
     }
   }
 
@@ -165,7 +166,6 @@ export async function createHandle(running: RemovableCluster, host: ClusterHost)
     kubeconfig,
     kubeconfigFile,
     nodes: running.nodes,
-    machines: running.nodes,
     snapshot: (options) => operations.snapshot(options),
     restore: (state) => operations.restore(state),
     reset: () => operations.reset(),

@@ -1,4 +1,5 @@
 /** What `startCluster()` and its result print. */
+import { advice, type Advice, formatAdvice } from '../../base/advice.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
 import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { rewordText } from '../library-errors.ts';
@@ -8,11 +9,12 @@ export function libraryOutput(
   stateDirectory: string,
   onProgress: (text: string) => void,
 ): Pick<ClusterHost, 'progress' | 'print'> {
-  const write = (text: string): void => {
+  const write = (output: Advice): void => {
+    const text = formatAdvice(output, { cluster: { stateDirectory } });
     onProgress(text);
     for (const [, warning = ''] of text.matchAll(/^Warning: (.+)/gm)) {
       process.emitWarning(rewordText(warning, stateDirectory), 'CoxswainWarning');
     }
   };
-  return { progress: new Progress(write), print: (line) => write(`${line}\n`) };
+  return { progress: new Progress(write), print: (line) => write(advice`${line}\n`) };
 }

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { advice, type Advice } from '../../base/advice.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
@@ -73,8 +74,8 @@ interface LibraryStart {
   readonly options: Pick<StartOptions, 'from' | 'fallback'>;
 }
 
-function printWarnings(host: ClusterHost, warnings: readonly string[]): void {
-  for (const warning of warnings) host.print(`Warning: ${warning}`);
+function printWarnings(host: ClusterHost, warnings: readonly Advice[]): void {
+  for (const warning of warnings) host.print(advice`Warning: ${warning}`);
 }
 
 /** Returns the driver for a new cluster, and warns about what it lacks on this host. */

@@ -7,6 +7,7 @@
 import { lstatSync, realpathSync, statSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { attempt } from '../../base/errors.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { poll } from '../../host/poll.ts';
@@ -48,7 +49,11 @@ async function stopEngineService(stateDirectory: string): Promise<void> {
   const processes = [...services, ...services.flatMap((pid) => childPids(pid))];
   for (const pid of services) signalProcess(pid, 'SIGTERM');
   if (await poll(() => !processes.some((pid) => isRunning(pid)), exitMsMax)) return;
-  throw new ClusterError('timeout', 'the build engine did not exit', 'run "coxswain stop", and then "coxswain start"');
+  throw new ClusterError(
+    'timeout',
+    'the build engine did not exit',
+    advice`run ${coxswain('stop')}, and then ${coxswain('start')}`,
+  );
 }
 
 /** Removes a build engine that has shared its files with another cluster. Returns whether there was one. */

@@ -4,6 +4,7 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { attempt } from '../../base/errors.ts';
 import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
@@ -43,7 +44,7 @@ export function rejectInheritedMounts(stateDirectory: string, { spec, hasNamedMo
     throw new ClusterError(
       'boot-failed',
       `this cluster is a copy of the one in ${source}, and would write to its files in ${mount.hostPath}`,
-      `copy that directory, and run "coxswain start --mount=COPY:${mount.nodePath}" with all mounts that the cluster needs`,
+      advice`copy that directory, and run ${coxswain('start', `--mount=COPY:${mount.nodePath}`)} with all mounts that the cluster needs`,
     );
   }
 }

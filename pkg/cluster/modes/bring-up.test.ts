@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { formatAdvice } from '../../base/advice.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
 import { createCa } from '../../pki/certificates.ts';
@@ -61,7 +62,7 @@ function rig(response: CommandHandler = () => undefined): Rig {
     halt: () => Promise.resolve(),
   };
   const progress = new Progress(
-    (text) => lines.push(text),
+    (text) => lines.push(formatAdvice(text)),
     () => clock.monotonicMs(),
     false,
   );
@@ -259,7 +260,7 @@ test("a failed start reports the node, the command's last lines and the fix", as
     command.startsWith('kubeadm join') ? { code: 1, stderr: 'error: the token has expired\n' } : undefined,
   );
   await expect(startOn(options, all)).rejects.toMatchObject({
-    name: 'MachineError',
+    name: 'ClusterError',
     code: 'boot-failed',
     message: expect.stringMatching(
       /kubeadm join on w\d-k8s exited with code 1: error: the token has expired/,

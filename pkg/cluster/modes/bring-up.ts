@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../base/advice.ts';
 import type { Clock } from '../../base/clock.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../../cluster-model/contracts/node.ts';
@@ -77,7 +78,7 @@ async function bootNodes(options: BringUpOptions, images: string): Promise<Boote
   const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, shutDown, signal));
   const control = nodes.find(isControlPlane);
   if (control === undefined) {
-    const fix = 'run "coxswain delete", then "coxswain create"';
+    const fix = advice`run ${coxswain('delete')}, then ${coxswain('create')}`;
     throw new ClusterError('boot-failed', 'there is no control-plane node', fix);
   }
   // A virtual machine has its own clock.

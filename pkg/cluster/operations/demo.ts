@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { builtInKubectl, type Kubectl } from '../../host/built-in-kubectl.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
@@ -26,7 +27,7 @@ export async function showNginx(
 ): Promise<{ readonly clusterIp: string; readonly title: string }> {
   const { deployDirectory, progress, write } = options;
   const run = builtInKubectl(options);
-  const fix = 'check the nodes and pods with "coxswain status"';
+  const fix = advice`check the nodes and pods with ${coxswain('status')}`;
   const mustRun = async (args: readonly string[], input?: string): Promise<string> =>
     checkResult(['kubectl', ...args], await run(args, input === undefined ? {} : { input }), fix);
   const kubectl = (...args: string[]): Promise<string> => mustRun(args);
@@ -54,7 +55,7 @@ export async function showNginx(
 /** Runs the demo on a cluster, where a worker sends the request. */
 export async function runDemo(options: DemoHost & RunningCluster): Promise<void> {
   const worker = options.nodes.at(-1);
-  if (worker === undefined) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
+  if (worker === undefined) throw new ClusterError('not-up', 'no node is running', advice`run ${coxswain('start')}`);
   const { clusterIp, title } = await showNginx(options, () => worker);
   const url = hasSetting(options.spec, 'ports') ? await publishedUrl(options.backend, title) : undefined;
   options.write(`\nResponse from ${url ?? `http://${clusterIp}/ (reachable from the nodes)`}: ${title}\n`);
@@ -81,6 +82,6 @@ async function fetchTitle(client: Client, ip: string): Promise<string> {
   };
   const title = await poll(titleOfPage, 20_000, 100);
   if (title !== undefined) return title;
-  const fix = 'check the pods with "coxswain status", and the kube-proxy log for rules that failed';
+  const fix = advice`check the pods with ${coxswain('status')}, and the kube-proxy log for rules that failed`;
   throw new ClusterError('timeout', problem, fix);
 }

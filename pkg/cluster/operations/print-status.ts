@@ -1,3 +1,4 @@
+import { advice, type Advice, coxswain, joinAdvice } from '../../base/advice.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import { builtInKubectl } from '../../host/built-in-kubectl.ts';
@@ -29,8 +30,8 @@ function portLine({ service, servicePort, protocol, kind, port, wanted, address,
 }
 
 /** The URL has a lasting token with an administrator's access, so only a private output gets it. */
-export function dashboardLine(url: string | undefined, isPrivate: boolean): string {
-  return `Dashboard: ${isPrivate && url !== undefined ? url : 'run "coxswain dashboard"'}`;
+export function dashboardLine(url: string | undefined, isPrivate: boolean): Advice {
+  return advice`Dashboard: ${isPrivate && url !== undefined ? url : advice`run ${coxswain('dashboard')}`}`;
 }
 
 /** One line for each feature that nodes lack. */
@@ -58,7 +59,7 @@ async function componentProblems(node: ClusterNode): Promise<readonly string[]> 
 export async function printStatus(
   cluster: LocalCluster,
   bundle: string,
-  write: (text: string) => void,
+  write: (text: Advice) => void,
   isPrivate = false,
 ): Promise<boolean> {
   const backend = await cluster.open();
@@ -66,8 +67,8 @@ export async function printStatus(
   if (state !== 'running') {
     write(
       state === 'stopped'
-        ? 'the cluster is stopped; run "coxswain start" to start it with its data\n'
-        : 'no cluster is up; run "coxswain create" to create one\n',
+        ? advice`the cluster is stopped; run ${coxswain('start')} to start it with its data\n`
+        : advice`no cluster is up; run ${coxswain('create')} to create one\n`,
     );
     return false;
   }
@@ -77,22 +78,25 @@ export async function printStatus(
   const hostnames = new Map(nodes.map((node) => [node.name, hostnameOfNode(node)]));
   const width = Math.max(8, ...nodes.map((node) => hostnameOfNode(node).length));
   write(
-    [
-      ...nodes.map((node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${powerState(node)}\n`),
-      notices(nodes),
-      `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
-      cluster.spec.fastTimers ? 'Fast timers: on\n' : '',
-      dashboardUrl === undefined ? '' : `${dashboardLine(dashboardUrl, isPrivate)}\n`,
-      tunnel.state === 'running' ? `Tunnel: ${cluster.spec.nodeNetwork}\n` : '',
-      ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
-      ...ports.map((port) => portLine({ ...port, service: hostnames.get(port.service) ?? port.service })),
-      quorumWarning(nodes),
-      ...exited.map((name) => `\nWarning: ${name} has exited. Run "coxswain start" to restart it.\n`),
-    ].join(''),
+    joinAdvice(
+      [
+        ...nodes.map((node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${powerState(node)}\n`),
+        notices(nodes),
+        `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
+        cluster.spec.fastTimers ? 'Fast timers: on\n' : '',
+        dashboardUrl === undefined ? '' : advice`${dashboardLine(dashboardUrl, isPrivate)}\n`,
+        tunnel.state === 'running' ? `Tunnel: ${cluster.spec.nodeNetwork}\n` : '',
+        ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
+        ...ports.map((port) => portLine({ ...port, service: hostnames.get(port.service) ?? port.service })),
+        quorumWarning(nodes),
+        ...exited.map((name) => advice`\nWarning: ${name} has exited. Run ${coxswain('start')} to restart it.\n`),
+      ],
+      '',
+    ),
   );
   const ofNodes = await Promise.all(nodes.map((node) => componentProblems(node).catch(() => [])));
   for (const problem of [tunnelWarning(tunnel), ...ofNodes.flat()]) {
-    if (problem !== undefined) write(`\nWarning: ${problem}\n`);
+    if (problem !== undefined) write(advice`\nWarning: ${problem}\n`);
   }
   for (const args of [
     ['get', 'nodes', '-o', 'wide'],

@@ -1,3 +1,4 @@
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
 import type { ClusterBackend, ClusterStatus } from '../drivers/backend.ts';
@@ -20,13 +21,15 @@ export function runningNode({ state, nodes }: ClusterStatus, name?: string): Clu
   throw new ClusterError(
     'not-up',
     `${name === undefined ? 'the cluster' : `the node ${name}`} is not running`,
-    state === 'none' ? 'run "coxswain create"' : 'run "coxswain start"',
+    state === 'none' ? advice`run ${coxswain('create')}` : advice`run ${coxswain('start')}`,
   );
 }
 
 /** Disconnects a node from the network, or reconnects it. Returns a line for the user. */
-export async function setNodeLink(backend: ClusterBackend, name: string, isUp: boolean): Promise<string> {
+export async function setNodeLink(backend: ClusterBackend, name: string, isUp: boolean): Promise<Advice> {
   backend.require('disconnect');
   await runningNode(await backend.status(), name).setLink?.(isUp);
-  return isUp ? `Reconnected ${name}.` : `Disconnected ${name}. Run "coxswain connect ${name}" to reconnect it.`;
+  return isUp
+    ? `Reconnected ${name}.`
+    : advice`Disconnected ${name}. Run ${coxswain('connect', name)} to reconnect it.`;
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { advice } from '../../base/advice.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
@@ -39,7 +40,7 @@ export async function runSimulatedDemo(
 ): Promise<void> {
   const { write, print } = host;
   write('No real container runs in this demo. It uses simulated containers instead.\n');
-  print(`cause:  ${cause.message}\nfix:    ${cause.fix}\n`);
+  print(advice`cause:  ${cause.message}\nfix:    ${cause.fix}\n`);
   const { clusterIp, title } = await withControlPlane(host, (stateDirectory) =>
     showNginx({ ...host, stateDirectory }, (kubectl) => ({
       name: 'a simulated pod',

@@ -1,3 +1,4 @@
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { ClusterError, type ClusterErrorCode } from '../../cluster-model/contracts/cluster-error.ts';
 import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
@@ -6,7 +7,7 @@ import { untilAborted } from '../../base/signals.ts';
 
 export interface NodeCommandOptions {
   /** The fix to suggest if the command fails. */
-  readonly fix: string;
+  readonly fix: Advice;
   readonly code?: ClusterErrorCode;
   readonly onLine?: ((line: string) => void) | undefined;
   /** Stops waiting for the command, which keeps running on the node. */
@@ -40,7 +41,7 @@ export async function readFileIfExists(node: ClusterNode, file: string): Promise
     throw new ClusterError(
       'command-failed',
       `cannot read ${file} on ${hostnameOfNode(node)}: ${errorMessage(cause)}`,
-      'check the node with "coxswain status", then run "coxswain start" again',
+      advice`check the node with ${coxswain('status')}, then run ${coxswain('start')} again`,
       { cause },
     );
   }

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../base/advice.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
@@ -97,7 +98,7 @@ export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait
 }
 
 /** A kubelet registers its Node only when it starts, so a deleted Node does not come back on its own. */
-const deletedNodeHint = 'if the Node was deleted, run "coxswain stop" and "coxswain start" to register it again';
+const deletedNodeHint = advice`if the Node was deleted, run ${coxswain('stop')} and ${coxswain('start')} to register it again`;
 
 /** Most kubelets have registered by this time, so the progress then names a node that has not. */
 const usualRegistrationMs = 10_000;
@@ -130,7 +131,7 @@ async function untilReady(nodes: readonly ClusterNode[], follower: NodeFollower,
 
     if (waitedMs > timeoutMs) {
       const message = `not Ready: ${late.map(hostnameOfNode).join(', ')}: ${problem(first)}`;
-      const fix = problem(first) === notRegistered ? `${first.kubeletLog}; ${deletedNodeHint}` : first.kubeletLog;
+      const fix = problem(first) === notRegistered ? advice`${first.kubeletLog}; ${deletedNodeHint}` : first.kubeletLog;
       throw new ClusterError('timeout', message, fix);
     }
     await follower.changed();

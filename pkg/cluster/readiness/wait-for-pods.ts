@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../base/advice.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
@@ -17,7 +18,7 @@ export class WorkloadsNotReadyError extends ClusterError {
       'timeout',
       `${areSystemPods ? 'system pods are failing' : 'workloads that were ready before did not become ready again'}: ${names}`,
       areSystemPods
-        ? 'the cluster is still running; "coxswain diagnose -n kube-system" looks for the cause, and "coxswain stop" followed by "coxswain start" restarts all containers'
+        ? advice`the cluster is still running; "coxswain diagnose -n kube-system" looks for the cause, and ${coxswain('stop')} followed by ${coxswain('start')} restarts all containers`
         : 'the cluster is still running; inspect the pods with "kubectl get pods -A" and "kubectl describe pod"',
     );
     this.missing = missing;
@@ -121,7 +122,11 @@ export async function waitForPods({ listPods, clock, detail, boots, initialPods 
     );
     if (clock.monotonicMs() - progressMs > (isCreating === false ? timeoutMs.otherwise : timeoutMs.creating)) {
       if (pending === undefined)
-        throw new ClusterError('timeout', 'timed out listing pods', 'check the API server with "coxswain status"');
+        throw new ClusterError(
+          'timeout',
+          'timed out listing pods',
+          advice`check the API server with ${coxswain('status')}`,
+        );
       // A pod that was created since the boot, by a CronJob for example, has never been ready.
       const missing = pending
         .filter((pod) => failedMs.has(idOf(pod)) || isBefore(pod.metadata.creationTimestamp, bootMsOf(pod)))

@@ -1,4 +1,5 @@
 /** Ends a wait as soon as a component that it depends on cannot start. */
+import { advice, coxswain } from '../../base/advice.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { linkSignal, untilAborted } from '../../base/signals.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
@@ -18,8 +19,7 @@ const secondExitMs = 10_000;
 /** A cluster keeps the etcd of its release. Up to 2.3.0, not all errors about damaged files ended with this advice. */
 const etcdAdvice = /; restore (this member|it) from the others.*/;
 const damagedEtcdData = new RegExp(`${etcdAdvice.source}|\\.wal\\b.*(does not|damaged)| has no log, but `);
-const recoveryFix =
-  'run "coxswain start --recover-etcd", which returns to the last consistent state and keeps a copy of the files';
+const recoveryFix = advice`run ${coxswain('start', '--recover-etcd')}, which returns to the last consistent state and keeps a copy of the files`;
 
 export class ComponentFailedError extends ClusterError {
   readonly failure: ComponentFailure;

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../base/advice.ts';
 import { isComponentImage } from '../../images/store/built-in-images.ts';
 import type { BlobStores } from '../../images/oci/blob-stores.ts';
 import { loadedImages, userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
@@ -30,7 +31,7 @@ export async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[
   throw new ClusterError(
     'command-failed',
     `cannot list the images on ${hostnameOfNode(node)}: ${stderr.trim()}`,
-    `check /var/log/containerd.log ("coxswain shell ${hostnameOfNode(node)}"); run "coxswain start" to restart stopped services`,
+    advice`check /var/log/containerd.log (${coxswain('shell', hostnameOfNode(node))}); run ${coxswain('start')} to restart stopped services`,
   );
 }
 

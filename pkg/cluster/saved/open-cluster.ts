@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
@@ -92,7 +93,7 @@ export async function openCluster(
     throw new ClusterError(
       'boot-failed',
       `there is another cluster in ${stateDirectory}`,
-      'delete it with "coxswain delete", or restore the file under another name or --state-dir',
+      advice`delete it with ${coxswain('delete')}, or restore the file under another name or --state-dir`,
     );
   }
   // Written first, because it marks the directory as the cluster's.

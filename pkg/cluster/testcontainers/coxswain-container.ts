@@ -9,6 +9,7 @@ import {
   log,
   type StartedTestContainer,
 } from 'testcontainers';
+import { formatAdvice } from '../../base/advice.ts';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { fileOfArchive } from '../drivers/docker/container-files.ts';
@@ -121,7 +122,7 @@ export class CoxswainContainer extends GenericContainer {
       const image = await ensureNodeImage(dockerode, {
         ...ownInstallation(),
         stateDirectory: path.resolve(defaultStateDirectory),
-        progress: new Progress((line) => log.info(line.trim())),
+        progress: new Progress((line) => log.info(formatAdvice(line).trim())),
         // This honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
         baseImage: ImageName.fromString(officialImage).string,
       });

@@ -1,3 +1,4 @@
+import { formatAdvice } from '../../base/advice.ts';
 import { replaceExports, SimulatedHost } from '../../base/testing/simulated-host/simulated-host.ts';
 import { planTunnel, tunnelLinkOf } from './tunnel-plan.ts';
 
@@ -21,7 +22,9 @@ function startSandbox(pid: number, uid = 0): void {
 async function update(): Promise<readonly string[]> {
   const { updateTunnel, tunnelWarning } = await import('./tunnel.ts');
   const tunnel = await updateTunnel('/state');
-  return [...host.lines.splice(0), tunnelWarning(tunnel) ?? tunnel.state].map((line) => line.replaceAll(link, 'LINK'));
+  return [...host.lines.splice(0), formatAdvice(tunnelWarning(tunnel) ?? tunnel.state)].map((line) =>
+    line.replaceAll(link, 'LINK'),
+  );
 }
 
 beforeEach(async () => {

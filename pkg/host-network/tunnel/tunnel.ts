@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { poll } from '../../host/poll.ts';
@@ -37,10 +38,10 @@ export async function updateTunnel(stateDirectory: string): Promise<TunnelState>
 }
 
 /** Returns a warning if the user has asked for a tunnel that does not work. */
-export function tunnelWarning(tunnel: TunnelState): string | undefined {
+export function tunnelWarning(tunnel: TunnelState): Advice | undefined {
   if (tunnel.state === 'failed') return `the tunnel is down: ${tunnel.problem}`;
   if (tunnel.state !== 'exited') return undefined;
-  return 'the tunnel has exited; run "coxswain tunnel" to start it again, or "coxswain tunnel --stop"';
+  return advice`the tunnel has exited; run ${coxswain('tunnel')} to start it again, or ${coxswain('tunnel', '--stop')}`;
 }
 
 /** Throws if the host cannot have the tunnel. It needs no root, so it can come before the prompt for a password. */

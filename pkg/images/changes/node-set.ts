@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { advice, coxswain } from '../../base/advice.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
@@ -79,7 +80,7 @@ export class NodeSet {
 
   #explained(cause: unknown, subject: string, hostname = 'NODE'): unknown {
     if (cause instanceof ClusterError || isFullDisk(cause) || this.#options.signal?.aborted === true) return cause;
-    const fix = `read the container runtime's log in /var/log ("coxswain shell ${hostname}")`;
+    const fix = advice`read the container runtime's log in /var/log (${coxswain('shell', hostname)})`;
     return new ClusterError('command-failed', `${subject}: ${errorMessage(cause)}`, fix, { cause });
   }
 

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { attempt } from '../../base/errors.ts';
 import { CriChannel } from '../../cri/client/cri-channel.ts';
@@ -80,7 +81,7 @@ export class NodeRuntime {
     };
     const response = await poll(request, startMsMax, 50);
     if (response === undefined) {
-      const fix = `run "coxswain start" to restart it, or read its log in /var/log ("coxswain shell ${this.hostname}")`;
+      const fix = advice`run ${coxswain('start')} to restart it, or read its log in /var/log (${coxswain('shell', this.hostname)})`;
       const problem = `the container runtime of ${this.hostname} does not respond`;
       throw new ClusterError('not-up', problem, fix, { cause: failure });
     }

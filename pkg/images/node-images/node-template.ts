@@ -4,6 +4,7 @@
  */
 import { readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { imageAliases, type Alias } from '../../snapshot/image-aliases.ts';
@@ -56,7 +57,7 @@ export async function discardNodeTemplate(places: ImagePlaces): Promise<void> {
 }
 
 function damagedError(name: string): ClusterError {
-  const fix = `if it is from a snapshot, save that again; otherwise run "coxswain image remove ${name}"`;
+  const fix = advice`if it is from a snapshot, save that again; otherwise run ${coxswain('image remove', name)}`;
   return new ClusterError('bad-file', `the cluster's copy of the image ${name} is damaged`, fix);
 }
 

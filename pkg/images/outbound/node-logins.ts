@@ -1,4 +1,5 @@
 /** Which of the user's registry logins a cluster's nodes get. */
+import { advice, type Advice, coxswain, formatAdvice } from '../../base/advice.ts';
 import type { NetworkSettings } from '../../cluster-model/config/cluster-settings.ts';
 import { invokingUser, type Environment } from '../../host/host-user.ts';
 import { hostLogins } from './host-credentials.ts';
@@ -20,11 +21,11 @@ export async function nodeDockerConfig(
 }
 
 /** A flag replaces the whole list, so the command repeats it. */
-function startAdvice(registries: readonly string[]): string {
-  return `run "coxswain start ${registries.map((registry) => `--registry-login ${registry}`).join(' ')}"`;
+function startAdvice(registries: readonly string[]): Advice {
+  return advice`run ${coxswain('start', ...registries.flatMap((registry) => ['--registry-login', registry]))}`;
 }
 
 /** Returns the text from which a kubelet explains a denied pull. It replaces REGISTRY with that of the image. */
 export function loginAdvice({ registryLogins: named = [] }: LoginSettings, howToName = startAdvice): string {
-  return JSON.stringify({ named, howToName: howToName([...named, 'REGISTRY']) });
+  return JSON.stringify({ named, howToName: formatAdvice(howToName([...named, 'REGISTRY'])) });
 }

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../base/advice.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { writeBlob } from '../oci/blob-writer.ts';
@@ -32,6 +33,6 @@ export async function downloadBlob(
       problem = errorMessage(err);
     }
   }
-  const fix = 'let a pod pull the image, or run "coxswain prune" and pull it again';
+  const fix = advice`let a pod pull the image, or run ${coxswain('prune')} and pull it again`;
   throw new ClusterError('command-failed', `cannot download the layer ${digest} of ${name}: ${problem}`, fix);
 }

@@ -1,4 +1,5 @@
 /** Finds what `coxswain image prune` removes. */
+import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { listImages, type ListedImage } from '../list-images.ts';
 import type { BlobStores } from '../oci/blob-stores.ts';
 import { digestName, fullImageName, isImageId } from '../oci/layout-index.ts';
@@ -61,18 +62,18 @@ export function freedBytes(
 export async function pruneAdvice(
   places: ImagePlaces,
   listUsers: () => Promise<readonly ImageUser[]>,
-): Promise<string | undefined> {
+): Promise<Advice | undefined> {
   if (loadedImages(places.layout).length < adviceImagesMin) {
     return undefined;
   }
   const images = listImages(places, new Map());
-  const adviceFor = (users: readonly ImageUser[]): string | undefined => {
+  const adviceFor = (users: readonly ImageUser[]): Advice | undefined => {
     const unused = unusedImages(images, users);
     const bytes = freedBytes(images, unused, clusterBlobStores(places));
     if (unused.length < adviceImagesMin || bytes < adviceBytesMin) {
       return undefined;
     }
-    return `${unused.length} unused images take ${formatBytes(bytes)}. To remove them, run "coxswain image prune".`;
+    return advice`${unused.length} unused images take ${formatBytes(bytes)}. To remove them, run ${coxswain('image prune')}.`;
   };
   return adviceFor([]) && adviceFor(await listUsers());
 }

@@ -175,7 +175,7 @@ test('the library starts a cluster from a snapshot, and disposes of it', async (
   withImages(own);
   {
     await using started = await startCluster({ stateDirectory: own, apiPort: port + 1, from: file });
-    expect(started.machines.map(({ name }) => name)).toEqual(['m-k8s', 'w1-k8s']);
+    expect(started.nodes.map(({ name }) => name)).toEqual(['m-k8s', 'w1-k8s']);
     const there = kubectlOf(own);
     expect(await there('get', 'deployment', 'keeper', '-o', 'jsonpath={.status.readyReplicas}')).toBe('1');
   }

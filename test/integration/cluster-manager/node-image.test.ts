@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import Docker from 'dockerode';
+import { formatAdvice } from '../../../pkg/base/advice.ts';
 import { Progress } from '../../../pkg/cluster-model/contracts/progress.ts';
 import { hostArchitecture } from '../../../pkg/host/architecture.ts';
 import { archiveOf } from '../../../pkg/cluster/drivers/docker/container-files.ts';
@@ -24,7 +25,7 @@ const parts = {
   stateDirectory: directory,
   deployDirectory: path.join(directory, 'deploy'),
   bundle: path.join(directory, 'coxswain.cjs'),
-  progress: new Progress((text) => output.push(text), Date.now, false),
+  progress: new Progress((text) => output.push(formatAdvice(text)), Date.now, false),
 };
 
 let builtArchive: Buffer;

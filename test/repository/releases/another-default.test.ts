@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { formatAdvice } from '../../../pkg/base/advice.ts';
 import { checkRequestedComponents } from '../../../cmd/cli/check-components.ts';
 import { printVersionForFlags } from '../../../cmd/envtest-assets/choose-version.ts';
 import { nodeVersion } from '../../../cmd/single-node/node-version.ts';
@@ -118,7 +119,9 @@ describe('a request without a version that only 1.36 accepts', () => {
   test('applies only to a new cluster', async () => {
     const states = new Map<string, 'running' | 'stopped'>();
     const lines: string[] = [];
-    const host = quietHost((context) => fakeBackend(context, states), { print: (line) => void lines.push(line) });
+    const host = quietHost((context) => fakeBackend(context, states), {
+      print: (line) => void lines.push(formatAdvice(line)),
+    });
     const { fallback } = checkRequestedComponents({ featureGates: { [gate]: true } });
     const existing = new LocalCluster(path.join(directory, 'existing'), host);
     await existing.start();

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { advice, coxswain } from '../../../base/advice.ts';
 import type { KubeletCalls } from '../../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { NodeCalls, ObjectCalls } from '../contracts.ts';
@@ -50,7 +51,7 @@ export class AgentClient {
     this.#socket.write(`${JSON.stringify(request)}\n`);
     const response = await this.#responses.next().catch(() => undefined);
     if (response === undefined || response.done === true) {
-      const fix = 'run "coxswain start" if the node has stopped, and repeat the command';
+      const fix = advice`run ${coxswain('start')} if the node has stopped, and repeat the command`;
       throw new ClusterError('not-up', `the connection to ${this.#nodeName} has closed`, fix);
     }
     const { value, error } = JSON.parse(response.value) as CallResponse;

@@ -1,6 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import path from 'node:path';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { answerCalls, callMethod } from '../../../base/line-calls.ts';
@@ -19,8 +20,8 @@ export interface SessionFactory {
 }
 
 function describeError(err: unknown): NonNullable<CallResponse['error']> {
-  if (err instanceof ClusterError) return { code: err.code, message: err.message, fix: err.fix };
-  const fix = 'run "coxswain start" to repair the cluster, and repeat the command';
+  if (err instanceof ClusterError) return { code: err.code, message: err.message, fix: err.advice };
+  const fix = advice`run ${coxswain('start')} to repair the cluster, and repeat the command`;
   return { code: 'command-failed', message: errorMessage(err), fix };
 }
 

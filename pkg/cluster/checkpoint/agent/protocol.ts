@@ -1,4 +1,5 @@
 /** An agent listens on a Unix socket that only the node's root can open. One connection is one session. */
+import type { Advice } from '../../../base/advice.ts';
 import type { MethodCall } from '../../../base/line-calls.ts';
 import type { ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
 
@@ -11,5 +12,5 @@ export interface CallRequest extends MethodCall {
 
 export interface CallResponse {
   readonly value?: unknown;
-  readonly error?: { readonly code: ClusterErrorCode; readonly message: string; readonly fix: string };
+  readonly error?: { readonly code: ClusterErrorCode; readonly message: string; readonly fix: Advice };
 }

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { listen } from '../../../base/http/listen.ts';
 import { suspensionSignal, suspensionSocket } from '../../../controller/suspension.ts';
 import { signalProcess } from '../../../host/proc.ts';
@@ -22,7 +23,7 @@ export async function stopControllerManager(): Promise<(() => void) | undefined>
   } catch {
     throw cannotRollBack(
       'kube-controller-manager did not stop its controllers',
-      'run "coxswain upgrade" if the cluster runs an earlier release; with upstream\'s component, use "coxswain reset"',
+      advice`run ${coxswain('upgrade')} if the cluster runs an earlier release; with upstream's component, use ${coxswain('reset')}`,
     );
   } finally {
     server.close();

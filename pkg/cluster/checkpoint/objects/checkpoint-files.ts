@@ -10,6 +10,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage, ignoreErrno } from '../../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
@@ -111,7 +112,9 @@ export class CheckpointFiles implements CheckpointStorage {
     if (this.#lastUsed?.name === name) return this.#lastUsed.saved;
     const saved = await readObjects(this.#path(name), store).catch((cause: unknown) => {
       const message = `the checkpoint "${name}" cannot be read: ${errorMessage(cause)}`;
-      throw new ClusterError('bad-file', message, 'take a new checkpoint, or run "coxswain reset"', { cause });
+      throw new ClusterError('bad-file', message, advice`take a new checkpoint, or run ${coxswain('reset')}`, {
+        cause,
+      });
     });
     this.#lastUsed = { name, saved };
     return saved;

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../base/advice.ts';
 import { parseJsonObject } from '../../../base/json.ts';
 import type { ApiObject } from '../../../client/resource.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
@@ -26,7 +27,11 @@ export async function checkpointImageUsers(directory: string): Promise<readonly 
         const object = storedObject(entry);
         if (object === undefined) {
           const problem = `the ${plural} of the checkpoint "${name}" are encrypted, so its images are unknown`;
-          throw new ClusterError('command-failed', problem, 'delete the checkpoint, or use "coxswain image remove"');
+          throw new ClusterError(
+            'command-failed',
+            problem,
+            advice`delete the checkpoint, or use ${coxswain('image remove')}`,
+          );
         }
         users.push(...kind.users(object));
       }

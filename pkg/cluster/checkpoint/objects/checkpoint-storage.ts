@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../base/advice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { CheckpointSummary } from '../contracts.ts';
 import type { ObjectStore, StoreEntries } from './object-store.ts';
@@ -18,7 +19,8 @@ export interface CheckpointStorage {
 }
 
 export function unknownCheckpointError(name: string, names: readonly string[]): ClusterError {
-  const fix = names.length === 0 ? 'take one with "coxswain checkpoint"' : `choose one of these: ${names.join(', ')}`;
+  const fix =
+    names.length === 0 ? advice`take one with ${coxswain('checkpoint')}` : `choose one of these: ${names.join(', ')}`;
   return new ClusterError('bad-file', `the cluster has no checkpoint named "${name}"`, fix);
 }
 

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../base/advice.ts';
 import { isMirrorPod } from '../../../api/pod.ts';
 import { versionOfRecord } from '../../../apiserver/storage/data-version.ts';
 import type { Node, Pod } from '../../../generated/types/core-v1.ts';
@@ -53,7 +54,10 @@ function requireSameNode(name: string, saved: StoreEntries, live: StoreEntries):
   // A cluster without a pod network has nodes that are not ready, but whose kubelets work.
   const readiness = liveNode?.status.conditions?.find(({ type }) => type === 'Ready');
   if (readiness?.status === 'Unknown') {
-    throw cannotRollBack(`the kubelet of ${name} does not respond`, 'run "coxswain start", and roll back again');
+    throw cannotRollBack(
+      `the kubelet of ${name} does not respond`,
+      advice`run ${coxswain('start')}, and roll back again`,
+    );
   }
 }
 

@@ -5,6 +5,7 @@
  */
 import { PassThrough, type Readable } from 'node:stream';
 import type { Container } from 'dockerode';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { OptionError } from '../../../base/option-error.ts';
 import { ClusterError, type ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
@@ -28,8 +29,8 @@ export function isOlderAgent(err: unknown): boolean {
 }
 
 export type AgentEvent =
-  | { readonly type: 'progress' | 'print' | 'bad-option'; readonly text: string }
-  | { readonly type: 'error'; readonly code: ClusterErrorCode; readonly text: string; readonly fix: string }
+  | { readonly type: 'progress' | 'print' | 'bad-option'; readonly text: Advice }
+  | { readonly type: 'error'; readonly code: ClusterErrorCode; readonly text: string; readonly fix: Advice }
   | { readonly type: 'result'; readonly value?: unknown };
 
 export type NodeState = Pick<ClusterNode, 'name' | 'hostname' | 'ip' | 'ipv6' | 'isUp' | 'isPaused' | 'notice'>;
@@ -37,8 +38,8 @@ export type NodeAction = 'powerOn' | 'powerOff' | 'connect' | 'disconnect';
 
 /** Where the output of a request goes. */
 export interface AgentCaller {
-  readonly progress: { readonly isTerminal: boolean; readonly write: (text: string) => void };
-  readonly print: (line: string) => void;
+  readonly progress: { readonly isTerminal: boolean; readonly write: (text: Advice) => void };
+  readonly print: (line: Advice) => void;
   /** Calls `listener` for each interruption. Returns a function that removes it. */
   readonly onInterrupt?: ((listener: () => void) => () => void) | undefined;
   readonly body?: Readable | undefined;
@@ -78,6 +79,6 @@ export async function callAgent(
   throw new ClusterError(
     'command-failed',
     `the command in the cluster's container exited with code ${code}: ${stderr.trim().slice(-2000)}`,
-    'check that the engine is running and has free memory and disk space; "coxswain stop --force" stops the container',
+    advice`check that the engine is running and has free memory and disk space; ${coxswain('stop', '--force')} stops the container`,
   );
 }

@@ -3,6 +3,7 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { listen } from '../../../base/http/listen.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -15,7 +16,7 @@ import { RelayClient } from './relay.ts';
 
 function relaySocket(stateDirectory: string): Promise<string> {
   if (process.platform === 'win32') {
-    const fix = 'use "coxswain image build", or run Coxswain in WSL';
+    const fix = advice`use ${coxswain('image build')}, or run Coxswain in WSL`;
     throw new ClusterError('command-failed', 'docker-env needs a Unix socket, which Node.js lacks on Windows', fix);
   }
   return usableSocketPath(path.resolve(forwarderFiles.buildSocket.pathIn(stateDirectory)));
@@ -69,7 +70,7 @@ export async function requireBuildSocket(stateDirectory: string): Promise<string
   const socket = await relaySocket(stateDirectory);
   if (!(await canConnect({ path: socket }))) {
     const log = forwarderFiles.log.pathIn(stateDirectory);
-    const fix = `run "coxswain stop" and "coxswain start"; if that does not help, see ${log}`;
+    const fix = advice`run ${coxswain('stop')} and ${coxswain('start')}; if that does not help, see ${log}`;
     throw new ClusterError('not-up', "the cluster's port forwarder has no socket for the build engine", fix);
   }
   return socket;

@@ -6,6 +6,7 @@ import { buffer, text } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import { create, list, Parser, type ReadEntry } from 'tar';
 import { Readable } from 'node:stream';
+import { formatAdvice } from '../../../base/advice.ts';
 import { freePort } from '../../../base/testing/free-ports.ts';
 import { createCa } from '../../../pki/certificates.ts';
 import { Progress } from '../../../cluster-model/contracts/progress.ts';
@@ -81,7 +82,7 @@ async function build(): Promise<{ readonly archive: string; readonly output: rea
     {
       stateDirectory: directory,
       architecture: 'amd64',
-      progress: new Progress((line) => output.push(line), Date.now, true),
+      progress: new Progress((line) => output.push(formatAdvice(line)), Date.now, true),
       deployDirectory: path.join(directory, 'deploy'),
       bundle: path.join(directory, 'coxswain.cjs'),
     },

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
+import { advice, coxswain, formatAdvice } from '../../../base/advice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { targetOfImage } from '../../../images/oci/blob-stores.ts';
 import { namedRow, ociArchive } from '../../../images/oci/image-archives.ts';
@@ -25,7 +26,7 @@ export class ContainerImages {
   /** The agent sends its status as progress, and `progress` shows it. */
   constructor(container: ClusterContainer, caller: Caller, progress: (detail: string) => void = () => undefined) {
     this.#container = container;
-    this.#caller = { ...caller, progress: { isTerminal: false, write: progress } };
+    this.#caller = { ...caller, progress: { isTerminal: false, write: (detail) => progress(formatAdvice(detail)) } };
   }
 
   async #call<Result>(method: string, params: object, body?: Readable): Promise<Result> {
@@ -34,7 +35,7 @@ export class ContainerImages {
     } catch (cause) {
       if (!isOlderAgent(cause)) throw cause;
       const problem = "the cluster's container runs an earlier release of Coxswain, which lacks this command";
-      throw new ClusterError('command-failed', problem, 'run "coxswain start", which updates it', { cause });
+      throw new ClusterError('command-failed', problem, advice`run ${coxswain('start')}, which updates it`, { cause });
     }
   }
 

@@ -1,4 +1,5 @@
 import type { Container } from 'dockerode';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
 import type { ClusterNode, CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
 import { RemoteNode } from '../../../host/remote-node.ts';
@@ -18,7 +19,7 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
   isPaused: boolean | undefined;
   notice: string | undefined;
   readonly container: Container;
-  protected readonly fix = 'check the nodes with "coxswain status"';
+  protected readonly fix = advice`check the nodes with ${coxswain('status')}`;
   /** The command that enters the node from its container. */
   readonly #enter: readonly string[];
   constructor(state: NodeState, container: Container, enter: readonly string[] = []) {
@@ -29,8 +30,8 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
     this.#enter = enter;
   }
 
-  get kubeletLog(): string {
-    return `read /var/log/kubelet.log on ${hostnameOfNode(this)} ("coxswain shell ${hostnameOfNode(this)}")`;
+  get kubeletLog(): Advice {
+    return advice`read /var/log/kubelet.log on ${hostnameOfNode(this)} (${coxswain('shell', hostnameOfNode(this))})`;
   }
 
   exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
+import type { Advice } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { onAbort } from '../../../base/signals.ts';
@@ -153,7 +154,7 @@ export class DockerBackend implements ClusterBackend {
     requireFeatures(this.#context.spec.driver, feature);
   }
 
-  check(): Promise<readonly string[]> {
+  check(): Promise<readonly Advice[]> {
     return checkContainerSettings(this.#context.spec);
   }
 
@@ -311,7 +312,7 @@ export class DockerBackend implements ClusterBackend {
 }
 
 /** Checks the settings that name the host's files, for a cluster in containers. Returns warnings. */
-export async function checkContainerSettings(given: CompleteSpec): Promise<readonly string[]> {
+export async function checkContainerSettings(given: CompleteSpec): Promise<readonly Advice[]> {
   const { spec, warnings } = withoutGoneCas(given);
   await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
   requireMountSources(spec);

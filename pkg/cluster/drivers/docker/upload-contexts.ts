@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { create, type WriteEntry } from 'tar';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterContainer } from './cluster-container.ts';
@@ -86,7 +87,7 @@ export async function withUploadedContexts<T>(
     .run(['test', '-e', `${scripts}/build-engine.sh`, '-o', '-e', `${scripts}/buildah.sh`])
     .catch((cause: unknown) => {
       const problem = "the cluster's container has an earlier release of Coxswain, which cannot build images";
-      throw new ClusterError('command-failed', problem, 'run "coxswain start" to update it', { cause });
+      throw new ClusterError('command-failed', problem, advice`run ${coxswain('start')} to update it`, { cause });
     });
   try {
     const uploaded = await progress.loggedPhase('context copied', async (detail) => {

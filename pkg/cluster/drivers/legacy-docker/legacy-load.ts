@@ -1,5 +1,6 @@
 /** Loads images into a cluster of release 1.36.0 or 2.0.0, whose nodes are containers that share no files. */
 import { Readable } from 'node:stream';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
@@ -34,7 +35,7 @@ export function loadIntoContainers(
       result.status === 'rejected' ? [`${nodes[index]?.name}: ${errorMessage(result.reason)}`] : [],
     );
     if (failures.length > 0) {
-      const fix = 'run "coxswain start" if a node is stopped, and read /var/log/containerd.log ("coxswain shell")';
+      const fix = advice`run ${coxswain('start')} if a node is stopped, and read /var/log/containerd.log (${coxswain('shell')})`;
       throw new ClusterError('command-failed', `not every node received the images: ${failures.join('; ')}`, fix);
     }
     return images.map((image) => {

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { builtInServices } from '../../../systemd/units/names.ts';
@@ -133,7 +134,7 @@ export class NamespaceNode implements ClusterNode {
     const pids = this.#runningPids;
     if (!isNodePaused(pids)) return pids;
     const name = hostnameOfNode(this);
-    throw new ClusterError('not-up', `${name} is paused`, `run "docker unpause ${name}" or "coxswain start"`);
+    throw new ClusterError('not-up', `${name} is paused`, advice`run "docker unpause ${name}" or ${coxswain('start')}`);
   }
 
   get isPaused(): boolean {
@@ -155,8 +156,8 @@ export class NamespaceNode implements ClusterNode {
     return limits.length === 0 ? undefined : `${limits.join(', and ')}; "coxswain doctor" explains why`;
   }
 
-  get kubeletLog(): string {
-    return `read /var/log/kubelet.log on ${hostnameOfNode(this)} ("coxswain shell ${hostnameOfNode(this)}")`;
+  get kubeletLog(): Advice {
+    return advice`read /var/log/kubelet.log on ${hostnameOfNode(this)} (${coxswain('shell', hostnameOfNode(this))})`;
   }
 
   async exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {

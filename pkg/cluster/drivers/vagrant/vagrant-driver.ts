@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode, DownOptions, NodeDriver } from '../../../cluster-model/contracts/node.ts';
 import type { DriverOptions } from '../../../host/driver-options.ts';
@@ -82,7 +83,7 @@ export class VagrantDriver implements NodeDriver {
       throw new ClusterError(
         'boot-failed',
         `the vagrant driver runs one cluster at a time, and these VMs belong to another: ${foreign.join(', ')}`,
-        `delete that cluster (see "coxswain list"), or run "vagrant destroy" in ${this.#directory} if you created them there`,
+        advice`delete that cluster (see ${coxswain('list')}), or run "vagrant destroy" in ${this.#directory} if you created them there`,
       );
   }
 

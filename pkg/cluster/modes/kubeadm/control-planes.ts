@@ -1,3 +1,4 @@
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { must } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
@@ -34,13 +35,13 @@ export async function joinControlPlanes(
 /**
  * Returns a warning if etcd, which has a member on each control-plane node, has lost quorum, or else an empty string.
  */
-export function quorumWarning(nodes: readonly ClusterNode[]): string {
+export function quorumWarning(nodes: readonly ClusterNode[]): Advice {
   const members = nodes.filter(isControlPlane);
   const off = members.filter(({ isUp }) => !isUp).map(hostnameOfNode);
   const needed = Math.floor(members.length / 2) + 1;
   return members.length - off.length >= needed
     ? ''
-    : `etcd has no quorum: it needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} down; run "coxswain start"\n`;
+    : advice`etcd has no quorum: it needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} down; run ${coxswain('start')}\n`;
 }
 
 const taint = 'node-role.kubernetes.io/control-plane';

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../base/advice.ts';
 import { sleep, type Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { SystemRandom } from '../../../base/random.ts';
@@ -39,7 +40,9 @@ export class JoinToken {
   forJoin(): Promise<string> {
     const { ttl, description } = joinTokenFields;
     const command = ['kubeadm', 'token', 'create', `--ttl=${ttl}`, `--description=${description}`];
-    this.#token ??= mustExec(this.#control, command, { fix: 'run "coxswain start" again' }).then((text) => text.trim());
+    this.#token ??= mustExec(this.#control, command, { fix: advice`run ${coxswain('start')} again` }).then((text) =>
+      text.trim(),
+    );
     return this.#token;
   }
 
@@ -56,7 +59,7 @@ export class JoinToken {
           throw new ClusterError(
             'command-failed',
             `cannot delete old bootstrap tokens: ${errorMessage(cause)}`,
-            'fix the error above, and run "coxswain start" again',
+            advice`fix the error above, and run ${coxswain('start')} again`,
             { cause },
           );
         await sleep(clock, 1_000);

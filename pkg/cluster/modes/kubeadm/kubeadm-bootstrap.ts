@@ -1,3 +1,4 @@
+import { advice } from '../../../base/advice.ts';
 import { must } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { ignoreCodes } from '../../../client/client-error.ts';
@@ -208,7 +209,7 @@ export class KubeadmBootstrap implements Bootstrap {
     const isReady = async (): Promise<boolean> => (await ask('/readyz')) !== undefined;
     if (await poll(isReady, readyTimeoutMs, 200, this.#options.clock)) return;
     const message = `timed out waiting for the API server on ${hostnameOfNode(this.#booted.control)}`;
-    throw new ClusterError('timeout', message, `${kubeletLog}; ${resumeHint}`);
+    throw new ClusterError('timeout', message, advice`${kubeletLog}; ${resumeHint}`);
   }
 
   /** Creates the address pool for Services of type LoadBalancer. An existing pool is kept. */

@@ -1,6 +1,7 @@
 /** Recovers etcd's damaged data on running nodes, with "etcdutl recover". Only the user's request starts this. */
 import path from 'node:path';
 import { Readable } from 'node:stream';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { readEtcdPlan } from '../../../kubeadm/control-plane/etcd-plan.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode, CommandOptions } from '../../../cluster-model/contracts/node.ts';
@@ -13,7 +14,7 @@ import { controlPlaneContainers } from './renew-certificates.ts';
 const manifestFile = '/etc/kubernetes/manifests/etcd.yaml';
 const workDirectory = '/var/lib/etcd-recovery';
 const listContainers = ['crictl', 'ps', '-a', '-q', '--namespace', '^kube-system$', '--name', controlPlaneContainers];
-const fix = 'correct that and run "coxswain start --recover-etcd" again, or start over with "coxswain reset"';
+const fix = advice`correct that and run ${coxswain('start', '--recover-etcd')} again, or start over with ${coxswain('reset')}`;
 
 /** A directory on a node. */
 interface NodeDirectory {

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { attempt, errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
@@ -12,7 +13,7 @@ const pkiDirectory = '/etc/kubernetes/pki';
 export const controlPlaneContainers = '^(etcd.*|kube-apiserver|kube-controller-manager|kube-scheduler)$';
 
 /** Checks every certificate except the CAs, because the user may have replaced one with a different validity period. */
-async function hasExpiringCertificate(control: ClusterNode, fix: string): Promise<boolean> {
+async function hasExpiringCertificate(control: ClusterNode, fix: Advice): Promise<boolean> {
   const names =
     (await control.listFiles?.(pkiDirectory)) ??
     // Docker nodes have BusyBox, whose find has no -printf.
@@ -29,7 +30,7 @@ async function hasExpiringCertificate(control: ClusterNode, fix: string): Promis
  * for months. The control-plane containers are restarted to load the new certificates.
  */
 export async function renewIfExpiring(control: ClusterNode): Promise<void> {
-  const fix = `run "kubeadm certs renew all" on ${hostnameOfNode(control)} ("coxswain shell ${hostnameOfNode(control)}")`;
+  const fix = advice`run "kubeadm certs renew all" on ${hostnameOfNode(control)} (${coxswain('shell', hostnameOfNode(control))})`;
   if (!(await hasExpiringCertificate(control, fix))) return;
   try {
     await mustExec(control, ['kubeadm', 'certs', 'renew', 'all'], { fix });

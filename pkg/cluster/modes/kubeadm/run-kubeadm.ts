@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { argsOf } from '../../../cluster-model/config/component-settings.ts';
 import type { BringUpOptions } from '../bring-up.ts';
 import type { JoinToken } from './join-token.ts';
@@ -8,7 +10,14 @@ import { hasFile, mustExec, type NodeCommandOptions } from '../../readiness/node
 import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
 
 /** Deleting the cluster loses its data, so it is never the first suggestion. */
-export const resumeHint = 'run "coxswain start" to resume, or "coxswain delete" to delete the cluster';
+export const resumeHint = advice`run ${coxswain('start')} to resume, or ${coxswain('delete')} to delete the cluster`;
+
+/** A cluster that was deleted after the failure cannot be resumed. */
+export function withoutResumeHint(fix: Advice): Advice {
+  const { parts: hint } = advice`; ${resumeHint}`;
+  const { parts } = advice`${fix}`;
+  return isDeepStrictEqual(parts.slice(-hint.length), hint) ? { parts: parts.slice(0, -hint.length) } : fix;
+}
 
 /** Exists while an init or a join is unfinished. */
 const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
@@ -16,7 +25,7 @@ const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
 type Observer = Pick<NodeCommandOptions, 'onLine' | 'signal'>;
 
 function bootstrapExec(node: ClusterNode, command: readonly string[], observer?: Observer): Promise<string> {
-  return mustExec(node, command, { code: 'boot-failed', fix: `${node.kubeletLog}; ${resumeHint}`, ...observer });
+  return mustExec(node, command, { code: 'boot-failed', fix: advice`${node.kubeletLog}; ${resumeHint}`, ...observer });
 }
 
 /** Runs kubeadm on a node, and returns its output. */

@@ -1,5 +1,6 @@
 /** Checks for a control plane that the user has changed, or has replaced with `kubeadm reset` and `kubeadm init`. */
 import { X509Certificate } from 'node:crypto';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
@@ -54,6 +55,6 @@ export async function requireNoStaleNodes(control: ClusterNode, others: readonly
   throw new ClusterError(
     'boot-failed',
     `${hostnameOfNode(control)} has a new CA, and these nodes still belong to the former cluster: ${staleNames.join(', ')}`,
-    'run "coxswain shell NODE -- kubeadm reset --force" for each of them, and then "coxswain start", which joins them',
+    advice`run ${coxswain('shell', 'NODE', '--', 'kubeadm', 'reset', '--force')} for each of them, and then ${coxswain('start')}, which joins them`,
   );
 }

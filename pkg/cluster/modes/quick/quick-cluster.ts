@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { must } from '../../../base/assert.ts';
 import { untilAborted } from '../../../base/signals.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
@@ -52,7 +53,7 @@ async function failure(code: ClusterErrorCode, what: string, node: QuickNode): P
   return new ClusterError(
     code,
     `the cluster's process ${what}: ${exitReasonFromLog(await node.readFile(logFile))}`,
-    `read ${logFile} on ${node.name} ("coxswain shell"); "coxswain reset" restores the cluster's initial state`,
+    advice`read ${logFile} on ${node.name} (${coxswain('shell')}); ${coxswain('reset')} restores the cluster's initial state`,
   );
 }
 
@@ -148,7 +149,7 @@ export async function flushState({ driver }: Pick<QuickOptions, 'driver'>): Prom
     throw new ClusterError(
       'command-failed',
       `the cluster cannot write its state: ${(cause as Error).message}`,
-      `check ${logFile} on ${node.name}; run "coxswain start" to restart the process`,
+      advice`check ${logFile} on ${node.name}; run ${coxswain('start')} to restart the process`,
       { cause },
     );
   });

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../base/advice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { flushState, hasStateInMemory, QuickBootstrap, type QuickDriver } from './quick-cluster.ts';
 import { changeQuickVersion } from '../upgrade/change-version.ts';
@@ -20,7 +21,7 @@ export function quickMode(driver: QuickDriver): ClusterMode {
       throw new ClusterError(
         'command-failed',
         'a quick cluster cannot be upgraded while it is running',
-        'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
+        advice`run ${coxswain('stop')} and ${coxswain('start')}: the cluster then runs this release, and its pods restart`,
       );
     },
     needsLiveUpgrade: async () => false,

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type Advice, formatAdvice } from '../../../base/advice.ts';
 import { VirtualClock } from '../../../base/clock.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
@@ -34,7 +35,7 @@ function rig(...nodes: readonly FakeNode[]) {
   const bundle = path.join(stateDirectory, 'coxswain.cjs');
   writeFileSync(bundle, 'this release');
   const driver = { nodes: () => nodes, halt: (how: unknown) => Promise.resolve(void halts.push(how)) };
-  const print = (line: string): void => void output.push(line);
+  const print = (line: Advice): void => void output.push(formatAdvice(line));
   const progress = new Progress(print, () => 0, true);
   const options = { driver, clock, progress, stateDirectory, bundle, mode: {} } as unknown as ShutdownOptions;
   const user = { interrupt: undefined as (() => void) | undefined };

@@ -1,4 +1,5 @@
 import { rm, writeFile } from 'node:fs/promises';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { BringUpOptions } from '../bring-up.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
@@ -11,7 +12,7 @@ import { transientFiles } from '../../../cluster-model/state/layout.ts';
 
 export interface ShutdownHost {
   /** Prints a line for the user. */
-  readonly print: (line: string) => void;
+  readonly print: (line: Advice) => void;
   /** Calls `listener` instead of exiting when the user presses Ctrl+C. Returns a function that removes it. */
   readonly onInterrupt?: (listener: () => void) => () => void;
 }
@@ -111,7 +112,7 @@ async function writeObjects(
       cause instanceof ClusterError ? cause.message : `the cluster cannot write its state: ${errorMessage(cause)}`;
     if (force || signal.aborted) return print(`Warning: ${problem}`);
     const remedy = isFullDisk(cause) ? 'free up disk space' : 'fix the cause';
-    const fix = `${remedy} and run the command again, or lose the latest changes with "coxswain stop --force"`;
+    const fix = advice`${remedy} and run the command again, or lose the latest changes with ${coxswain('stop', '--force')}`;
     throw new ClusterError(isFullDisk(cause) ? 'disk-full' : 'command-failed', problem, fix, { cause });
   }
 }

@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../base/advice.ts';
 import type { KubeadmPatch } from '../../../cluster-model/config/component-settings.ts';
 import { sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
@@ -8,7 +9,7 @@ import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
-export const resumeUpgrade = 'fix the error above and run "coxswain upgrade" again; the upgrade resumes';
+export const resumeUpgrade = advice`fix the error above and run ${coxswain('upgrade')} again; the upgrade resumes`;
 
 /** Upgrades one node. The kubelet is restarted to run the new binary; its pods keep running. */
 export async function upgradeNode(
@@ -45,7 +46,7 @@ export async function runsOtherRelease(nodes: readonly ClusterNode[]): Promise<b
   const manifest = control === undefined ? undefined : await readFileIfExists(control, apiServerManifest);
   if (control === undefined || manifest === undefined) return false;
   const images = await mustExec(control, ['kubeadm', 'config', 'images', 'list'], {
-    fix: 'run "coxswain start" again',
+    fix: advice`run ${coxswain('start')} again`,
   });
   // During a version change, the API server's version differs from the node's.
   const withoutVersion = (text: string): string => text.replaceAll(/:v\d+\.\d+\.\d+/g, ':');

@@ -1,3 +1,4 @@
+import { advice } from '../../../base/advice.ts';
 import type { Pod, PodList } from '../../../generated/types/core-v1.ts';
 import { connectAdmin, createApiPoller } from '../../readiness/admin-client.ts';
 import type { BringUpOptions } from '../bring-up.ts';
@@ -25,7 +26,9 @@ export async function waitForKubelets(options: BringUpOptions, nodes: readonly C
   const ask = createApiPoller(client, options);
   const wait = async (node: ClusterNode): Promise<void> => {
     if (await poll(() => servesPods(ask, hostnameOfNode(node)), node.readyTimeoutMs / 2, 150, clock)) return;
-    progress.note(`Warning: the API server cannot reach the kubelet of ${hostnameOfNode(node)}; ${node.kubeletLog}`);
+    progress.note(
+      advice`Warning: the API server cannot reach the kubelet of ${hostnameOfNode(node)}; ${node.kubeletLog}`,
+    );
   };
   await Promise.all(nodes.map(wait)).finally(() => client.close());
 }

@@ -1,3 +1,4 @@
+import { advice, type Advice, coxswain } from '../../../../base/advice.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { KubernetesVersion } from '../../../../base/kubernetes-version.ts';
 import { bringUp } from '../../../modes/bring-up.ts';
@@ -111,7 +112,7 @@ export class NamespacesBackend implements ClusterBackend {
     if (!this.driver.exists) await checkSavedVersion(file, version, this.#context.host.bundle);
   }
 
-  async check(): Promise<readonly string[]> {
+  async check(): Promise<readonly Advice[]> {
     const { spec, warnings } = this.#usable;
     requireMountSources(spec);
     await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
@@ -164,7 +165,7 @@ export class NamespacesBackend implements ClusterBackend {
   async #requireRootfs(): Promise<void> {
     if (!(await this.driver.hasLostRootfs())) return;
     const message = `the nodes' root filesystem in ${cacheOf(this.#context.stateDirectory)} is damaged`;
-    throw new ClusterError('bad-file', message, 'run "coxswain start" to build it again');
+    throw new ClusterError('bad-file', message, advice`run ${coxswain('start')} to build it again`);
   }
 
   async stop(force: boolean): Promise<ShutdownResult> {

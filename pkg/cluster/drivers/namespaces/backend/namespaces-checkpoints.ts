@@ -1,3 +1,4 @@
+import { advice, coxswain } from '../../../../base/advice.ts';
 import { must } from '../../../../base/assert.ts';
 import { SystemClock } from '../../../../base/clock.ts';
 import { AgentClient } from '../../../checkpoint/agent/agent-client.ts';
@@ -37,7 +38,7 @@ async function startAgent(node: NamespaceNode): Promise<AgentClient | undefined>
 
 async function openSession(node: NamespaceNode): Promise<AgentClient> {
   const name = hostnameOfNode(node);
-  if (node.isPaused) throw new ClusterError('not-up', `${name} is paused`, 'run "coxswain start"');
+  if (node.isPaused) throw new ClusterError('not-up', `${name} is paused`, advice`run ${coxswain('start')}`);
   // On the first node of a quick cluster, the agent is a part of the process that has the objects.
   const hasBuiltInAgent = pathExists(node.pathFromHere(controlSocket));
   const client = (await connectToAgent(node)) ?? (hasBuiltInAgent ? undefined : await startAgent(node));
@@ -45,7 +46,9 @@ async function openSession(node: NamespaceNode): Promise<AgentClient> {
   throw new ClusterError(
     'not-up',
     `${name} does not serve checkpoints: it may be running a release that lacks them`,
-    hasBuiltInAgent ? 'run "coxswain stop" and "coxswain start"' : `run "coxswain upgrade", or read ${agentLog} on it`,
+    hasBuiltInAgent
+      ? advice`run ${coxswain('stop')} and ${coxswain('start')}`
+      : advice`run ${coxswain('upgrade')}, or read ${agentLog} on it`,
   );
 }
 

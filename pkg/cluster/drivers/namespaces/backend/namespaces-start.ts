@@ -1,4 +1,5 @@
 /** The steps of `NamespacesBackend.start` that follow once the nodes are ready. */
+import { advice, coxswain } from '../../../../base/advice.ts';
 import { must } from '../../../../base/assert.ts';
 import { connectAdmin } from '../../../readiness/admin-client.ts';
 import { untaintControlPlanes } from '../../../modes/kubeadm/control-planes.ts';
@@ -54,7 +55,7 @@ async function printNotices(start: NamespacesStart, nodes: readonly ClusterNode[
   const { print } = start.context.host;
   const mayBeOlder = start.wasRunning && changes.kubernetesVersion === undefined;
   if (mayBeOlder && (await mode.needsLiveUpgrade(nodes))) {
-    print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
+    print(advice`The cluster runs another release of Coxswain. Run ${coxswain('upgrade')} to upgrade it.`);
   }
   if (await driver.network.isHubUnreachable()) print(`Warning: ${unreachableHubWarning}`);
 }

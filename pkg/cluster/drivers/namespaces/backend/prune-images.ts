@@ -1,5 +1,6 @@
 /** Finds out which images a cluster in Linux namespaces still needs. */
 import path from 'node:path';
+import { advice, type Advice, coxswain } from '../../../../base/advice.ts';
 import { ClusterError } from '../../../../cluster-model/contracts/cluster-error.ts';
 import { listDirectory } from '../../../../host/proc.ts';
 import type { ImageUser } from '../../../../images/retention/image-users.ts';
@@ -12,7 +13,7 @@ import { listClusterImageUsers } from './namespaces-images.ts';
 export async function listUsersForPrune(stateDirectory: string): Promise<readonly ImageUser[]> {
   const current = await listClusterImageUsers(stateDirectory).catch((cause: unknown) => {
     const problem = 'cannot find out which images pods use, because the API server does not respond';
-    throw new ClusterError('not-up', problem, 'run "coxswain start"', { cause });
+    throw new ClusterError('not-up', problem, advice`run ${coxswain('start')}`, { cause });
   });
   // Other commands need not load the schemas of the API.
   const { checkpointImageUsers } = await import('../../../checkpoint/objects/checkpoint-images.ts');
@@ -22,6 +23,6 @@ export async function listUsersForPrune(stateDirectory: string): Promise<readonl
 }
 
 /** Returns a sentence if `coxswain image prune` would free much space. A build does not fail for lack of it. */
-export function clusterPruneAdvice(stateDirectory: string): Promise<string | undefined> {
+export function clusterPruneAdvice(stateDirectory: string): Promise<Advice | undefined> {
   return pruneAdvice(imagePlaces(stateDirectory), () => listUsersForPrune(stateDirectory)).catch(() => undefined);
 }
