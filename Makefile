@@ -91,7 +91,7 @@ deps: ## Install npm packages and, as root, Debian packages
 build: node_modules dist/coxswain.cjs dist/index.cjs ## Build the CLI, the components and the library into dist
 
 images: dist/coxswain.cjs ## Build the node images, with BusyBox compiled from source if a compiler is installed
-	@COXSWAIN_BUSYBOX=source $(COXSWAIN) cluster images
+	@COXSWAIN_BUSYBOX=source $(COXSWAIN) internal build-images
 
 playground-site: node_modules ## Build the playground as a static site into dist/site
 	@npx tsx deploy/build/build-site.ts

@@ -132,7 +132,7 @@ function inStableOrder(lines: readonly string[]): string[] {
     if (!line.startsWith('[')) return 'z';
     if (/cp -al .*\/nodes\//.test(line)) return `copy ${line}`;
     if (/ token create|: load /.test(line)) return 'overlapping';
-    if (/^\[(api|images)\]|cluster forward|\] (create|vagrant) /.test(line)) return '';
+    if (/^\[(api|images)\]|internal forward|\] (create|vagrant) /.test(line)) return '';
     return /\b[mw]\d?-k8s\b/.exec(line)?.[0] ?? '';
   };
   return lines.toSorted((a, b) => Number(group(a) > group(b)) - Number(group(a) < group(b)));

@@ -4,7 +4,12 @@ import { runProgram } from './run-program.ts';
 
 /** `page` and `play` are 1.36.0's names of the dashboard's and the playground's servers. Their bundles keep them. */
 type EntryPoint =
-  Exclude<keyof typeof components | keyof typeof tools, 'playground' | 'kind'> | 'cli' | 'page' | 'play' | NodeTool;
+  | Exclude<keyof typeof components | keyof typeof tools, 'playground' | 'kind'>
+  | 'cli'
+  | 'internal'
+  | 'page'
+  | 'play'
+  | NodeTool;
 /** These work only through their start scripts on a node, so the help does not list them. */
 type NodeTool = 'systemctl' | 'journalctl';
 type Load = () => Promise<{ readonly main: (argv: readonly string[]) => Promise<void> }>;
@@ -42,6 +47,7 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   page: () => import('../dashboard/main.ts'),
   play: () => import('../playground/main.ts'),
   cluster: () => import('../cluster/main.ts'),
+  internal: () => import('../internal/main.ts'),
   cli: () => import('../cli/main.ts'),
 };
 

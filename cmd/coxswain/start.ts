@@ -15,7 +15,7 @@ import { runBundle } from './run-bundle.ts';
 const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withEntryPoint(process.argv.splice(2)));
 const bundle = path.join(__dirname, '../coxswain.cjs');
-const isService = process.argv[2] === 'cluster' && ['forward', 'page', 'uplink'].includes(process.argv[3] ?? '');
+const isService = process.argv[2] === 'internal' && ['forward', 'page', 'uplink'].includes(process.argv[3] ?? '');
 const program = path.join(__dirname, `${isService ? 'cluster-services' : path.basename(process.argv[2] ?? '')}.cjs`);
 // Sets the process name that pgrep and top show. The command line is unchanged.
 try {
@@ -23,7 +23,7 @@ try {
 } catch {
   // Only Linux has this file.
 }
-// "coxswain cluster" installs this file on the nodes.
+// The cluster manager installs this file on the nodes.
 process.argv[1] = bundle;
 const hasOwnBundle = existsSync(program) && !['compile', 'listen'].includes(path.parse(program).name);
 // Only the complete bundle has a source map.

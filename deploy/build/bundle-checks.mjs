@@ -6,7 +6,7 @@ import path from 'node:path';
 /** The sources that are written for the layout of dist/, and may therefore use their own location. */
 const locationAwareSources = new Set([
   'cmd/cli/kind/install.ts',
-  'cmd/cluster/services.ts',
+  'cmd/internal/services.ts',
   'cmd/coxswain/code-cache.ts',
   'cmd/coxswain/compile.ts',
   'cmd/coxswain/start.ts',

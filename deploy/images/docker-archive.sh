@@ -3,4 +3,4 @@
 #
 # Writes images of an OCI layout, by default all, to standard output for "docker load". A NAME matches the end of a full
 # name, as in busybox:latest. This is a shortcut for pkg/images/store/export-images.ts in a built checkout.
-exec node "$(dirname "$(readlink -f "$0")")/../../dist/coxswain.cjs" cluster export-images docker "$@"
+exec node "$(dirname "$(readlink -f "$0")")/../../dist/coxswain.cjs" internal export-images docker "$@"

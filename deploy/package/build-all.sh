@@ -17,7 +17,7 @@ done
 if $is_release; then export COXSWAIN_BUSYBOX=source; else export COXSWAIN_BUSYBOX=${COXSWAIN_BUSYBOX:-source}; fi
 
 log=$(mktemp); trap 'rm -f "$log"' EXIT
-node dist/coxswain/start.cjs cluster images 2>&1 | tee "$log"
+node dist/coxswain/start.cjs internal build-images 2>&1 | tee "$log"
 if $is_release && grep -q '^Warning: ' "$log"; then
   printf 'failed: a release must have complete nodes\nfix:    remove the causes of the warnings above\n' >&2
   exit 1

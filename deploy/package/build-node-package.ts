@@ -1,7 +1,7 @@
 // npx tsx deploy/package/build-node-package.ts CACHE BUNDLE OUT [--fast]
 //
 // Writes OUT/coxswain-node-linux-ARCH-VERSION.tgz and prints its path. This npm package holds what
-// "coxswain cluster images" has built in CACHE, and pkg/rootfs/node-package.ts describes its files. With --fast,
+// "coxswain internal build-images" has built in CACHE, and pkg/rootfs/node-package.ts describes its files. With --fast,
 // it is larger, but takes seconds instead of minutes.
 import { createReadStream, readFileSync, realpathSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';

@@ -12,7 +12,7 @@ fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
 command -v dpkg-deb > /dev/null || fail 'dpkg-deb is not installed' 'build the package on Debian or Ubuntu'
 rootfs=$cache/rootfs commands=("$cache"/commands-*/coxswain)
 if [ ! -e "$cache/layout/index.json" ] || [ ! -e "$rootfs/usr/lib/coxswain/js" ]; then
-  fail 'the images have not been built' 'run "coxswain cluster images"'
+  fail 'the images have not been built' 'run "coxswain internal build-images"'
 fi
 # In a Debian version, "~" marks a prerelease.
 version=${COXSWAIN_VERSION:-$(node -p 'require("../../package.json").version.replace("-", "~")')}
@@ -62,7 +62,7 @@ if [ ! -x $kubectl ]; then
 fi
 install -m 755 "$kubectl" "$root/usr/bin/kubectl"
 
-node "$bundle" cluster export-images deb "$cache/layout" "$lib/images"
+node "$bundle" internal export-images deb "$cache/layout" "$lib/images"
 
 mkdir "$root/DEBIAN"
 sed -e "s/@VERSION@/$version/; s/@ARCH@/$arch/; s/@SIZE@/$(du -sk "$root" | cut -f1)/" \

@@ -8,4 +8,4 @@ cd / || exit
 rm -f "$exit_file"
 # The lock keeps a second agent from starting beside that of a command that was killed.
 setsid --fork sh -c '"$@"; touch "$0"' "$exit_file" \
-  flock /run/checkpoint-agent.lock coxswain cluster checkpoint-agent "$@" < /dev/null > "$log" 2>&1
+  flock /run/checkpoint-agent.lock coxswain internal checkpoint-agent "$@" < /dev/null > "$log" 2>&1

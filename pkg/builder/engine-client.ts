@@ -67,7 +67,7 @@ function startError(cache: BuildCache, reason: string): ClusterError {
 function spawnEngineService({ stateDirectory, bundle, env }: BuildTarget): ChildProcess {
   const log = openSync(new BuildCache(stateDirectory).pathOf(cacheParts.log), 'a');
   const flag = `--state-dir=${path.resolve(stateDirectory)}`;
-  const [program, ...args] = lastingCommand(builtInCommand(bundle, ['cluster', 'build-engine', flag]));
+  const [program, ...args] = lastingCommand(builtInCommand(bundle, ['internal', 'build-engine', flag]));
   const child = spawn(program, args, { cwd: '/', env, detached: true, stdio: ['ignore', log, log] });
   closeSync(log);
   child.unref();

@@ -91,7 +91,7 @@ test('a deletion with a time limit stops only the pods that can write to the hos
     const spec = { driver: 'namespaces', mounts: [{ hostPath: directory, nodePath: '/src', readOnly }] } as const;
     await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
     await new LocalCluster(directory, { ...host, print }).delete({ podsMsMax: 5_000 });
-    expect(node.commands).toEqual(readOnly ? [] : ['coxswain cluster stop-pods']);
+    expect(node.commands).toEqual(readOnly ? [] : ['coxswain internal stop-pods']);
     expect([stop.mock.calls, print.mock.calls]).toEqual([[], []]);
   }
 });

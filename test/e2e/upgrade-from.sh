@@ -40,7 +40,7 @@ check_data() {
 
 # load_image NAME: loads a copy of the built-in busybox under this name.
 load_image() {
-  node dist/coxswain/start.cjs cluster export-images docker .coxswain/cache/layout busybox:latest > "$home/image.tar"
+  node dist/coxswain/start.cjs internal export-images docker .coxswain/cache/layout busybox:latest > "$home/image.tar"
   mkdir -p "$home/image"
   tar -C "$home/image" -xf "$home/image.tar"
   sed -i "s|docker.io/library/busybox:latest|$1|" "$home/image/manifest.json"
@@ -228,9 +228,8 @@ clean_up() {
 trap clean_up EXIT
 
 # The engine's sandbox has no network, so both builds download their packages first.
-for build in . "$release"; do
-  XDG_CACHE_HOME=$build/.cache/upgrade node "$build/dist/coxswain/start.cjs" cluster images --state-dir="$build/.coxswain"
-done
+XDG_CACHE_HOME=$PWD/.cache/upgrade node dist/coxswain/start.cjs internal build-images
+XDG_CACHE_HOME=$release/.cache/upgrade node "$release/dist/coxswain/start.cjs" cluster images --state-dir="$release/.coxswain"
 types=("${@:2}")
 [ $# -gt 1 ] || types=(default quick)
 for type in "${types[@]}"; do

@@ -44,8 +44,8 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
       loopbackPorts: [],
     }),
   resolver: () => serveNodeResolver(root, Number(name)).then(() => void process.stdout.write('serving\n')),
-  /** `resolver` runs this script as `coxswain cluster listen`. */
-  cluster: () => handOverPorts(process.argv.slice(4)),
+  /** `resolver` runs this script as `coxswain internal listen`. */
+  internal: () => handOverPorts(process.argv.slice(4)),
   /** Pauses the sandbox until standard input closes. */
   pause: () =>
     whilePaused(paths, async () => {

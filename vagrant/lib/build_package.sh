@@ -25,7 +25,7 @@ build_in_root() {
   # Without a limit, esbuild uses more memory than a worker has.
   NODE_EXTRA_CA_CERTS=$cas GOMEMLIMIT=600MiB chroot "$root" bash -euc 'cd /srv
     deploy/build/programs.sh
-    node dist/coxswain/start.cjs cluster images
+    node dist/coxswain/start.cjs internal build-images
     deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package > /dev/null'
 }
 if [ "${1:-}" = --in-namespace ]; then build_in_root; exit; fi

@@ -9,7 +9,8 @@
 #
 #        cluster-container.sh boot              Prepares the container for nodes in namespaces, and stays as its PID 1.
 #        cluster-container.sh copy-nodes DIR    Gives the installation in DIR a copy of the image's node package.
-#        cluster-container.sh relay-to-nodes    Runs "coxswain cluster relay" on the nodes' network.
+#        cluster-container.sh relay-to-nodes    Runs "coxswain internal relay" on the nodes' network.
+#        cluster-container.sh cluster agent     Runs "coxswain internal agent".
 #        cluster-container.sh ARG...            Runs "coxswain ARG...".
 #
 # This is shell because it mounts file systems, enters namespaces and reaps processes.
@@ -82,6 +83,8 @@ case $1 in
   copy-nodes) rm -rf "$2/node_modules"; mkdir -p "$2"; cp -a $packages "$2/" ;;
   # In the sandbox's PID namespace, the relay exits with the nodes.
   relay-to-nodes)
-    exec nsenter --target "$(< "$installation/../state/lab/pid")" --net --pid -- node "$program" cluster relay ;;
+    exec nsenter --target "$(< "$installation/../state/lab/pid")" --net --pid -- node "$program" internal relay ;;
+  # These words never change, so that the host can stop a cluster of any release.
+  cluster) exec node "$program" internal "${@:2}" ;;
   *) exec node "$program" "$@" ;;
 esac

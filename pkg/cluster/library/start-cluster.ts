@@ -60,7 +60,7 @@ type CheckedComponents = Pick<ClusterConfig, 'warnings' | 'fallback'>;
 /** Validates feature gates and flags in a short-lived process that has the components' tables. */
 async function checkComponents(spec: ClusterSpec, bundle: string): Promise<CheckedComponents> {
   if (spec.featureGates === undefined && spec.extraArgs === undefined) return { warnings: [] };
-  const [program, ...args] = builtInCommand(bundle, ['cluster', 'check-components']);
+  const [program, ...args] = builtInCommand(bundle, ['internal', 'check-components']);
   const output = await mustRun(program, args, { input: JSON.stringify(spec) });
   const result = JSON.parse(output) as CheckedComponents | { readonly error: string };
   if ('error' in result) throw new OptionError(result.error);

@@ -5,7 +5,7 @@ import type { ClusterNode, CommandOptions, CommandResult } from '../../cluster-m
 const usageExitCode = 2;
 const copiedBundle = '/run/coxswain-stop-pods.cjs';
 
-/** Runs `coxswain` on a node. Release 2.0.0 and older lack `cluster stop-pods`, so they run a copy of `bundle`. */
+/** Runs `coxswain` on a node. Release 2.0.0 and older lack `internal stop-pods`, so they run a copy of `bundle`. */
 export async function execWithBundleFallback(
   node: ClusterNode,
   args: readonly string[],

@@ -19,7 +19,7 @@ import { NamedClusters } from '../clusters.ts';
 const waitInBackground = '(read -r line || exec "$@") <&3 &';
 
 function spawnReaper({ bundle, env }: ClusterHost, reaperArgs: readonly string[]): ChildProcess {
-  const [program, ...args] = builtInCommand(bundle, ['cluster', 'reap', ...reaperArgs]);
+  const [program, ...args] = builtInCommand(bundle, ['internal', 'reap', ...reaperArgs]);
   // The options of a test runner can load files of the project, or wait for a debugger.
   const options = { detached: true, cwd: path.parse(bundle).root, env: { ...env, NODE_OPTIONS: undefined } };
   if (process.platform === 'win32') {
@@ -43,7 +43,7 @@ export async function startReaper(host: ClusterHost, stateDirectory: string, own
 const attemptsMax = 5;
 const retryMs = 2_000;
 
-/** Runs `coxswain cluster reap`. */
+/** Runs `coxswain internal reap`. */
 export async function runReaper(stateDirectory: string, owner: string): Promise<void> {
   if ((await text(process.stdin)) !== '') return;
   const print = (): void => undefined;

@@ -58,7 +58,7 @@ export async function stopTunnel(stateDirectory: string): Promise<void> {
 export async function startTunnel(plan: TunnelPlan, bundle: string): Promise<void> {
   const { stateDirectory } = plan;
   await sandboxFiles.tunnel.write(sandboxOf(stateDirectory), `${tunnelLinkOf(stateDirectory)}\n`);
-  const [program, ...args] = builtInCommand(bundle, ['cluster', 'keep-tunnel', JSON.stringify(plan)]);
+  const [program, ...args] = builtInCommand(bundle, ['internal', 'keep-tunnel', JSON.stringify(plan)]);
   // It exits at once if another one has the socket.
   const child = spawn(program, args, { detached: true, stdio: 'ignore', cwd: '/', env: {} });
   child.unref();

@@ -53,14 +53,18 @@ async function writeNodePackageLayout(layout: OciLayout, directory: string): Pro
   await target.writeIndex();
 }
 
-/** Implements `coxswain cluster export-images`, which the scripts in deploy/ call. */
+/** Implements `coxswain internal export-images`, which the scripts in deploy/ call. */
 export async function exportImages(args: readonly string[], stdout: Writable): Promise<void> {
   const [format, directory, ...rest] = args;
   const [target] = rest;
   if (directory === undefined || !(format === 'docker' || ((format === 'deb' || format === 'npm') && target)))
     throw new ClusterError('bad-file', 'export-images got invalid arguments', `usage: ${usage}`);
   if (!existsSync(path.join(directory, 'index.json')))
-    throw new ClusterError('bad-file', `no images have been built in ${directory}`, 'run "coxswain cluster images"');
+    throw new ClusterError(
+      'bad-file',
+      `no images have been built in ${directory}`,
+      'run "coxswain internal build-images"',
+    );
   const layout = new OciLayout(directory);
   if (format === 'docker') await pipeline(dockerArchive(layout, selectImages(directory, rest)), stdout);
   else await (format === 'deb' ? writeDebianImages : writeNodePackageLayout)(layout, target ?? '');

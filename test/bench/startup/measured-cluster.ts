@@ -99,7 +99,7 @@ export class MeasuredCluster implements Contender {
 
   /** Builds the images unless the cache has them. */
   async warmCache(): Promise<void> {
-    await this.#run(['cluster', 'images']);
+    await this.#run(['internal', 'build-images']);
   }
 
   async save(file: string): Promise<void> {

@@ -48,7 +48,7 @@ export class Developer {
   }
 
   async #prepare(stateDirectory: string, downloads: boolean): Promise<void> {
-    const command = [path.join(repository, 'dist/coxswain/start.cjs'), 'cluster', 'images'];
+    const command = [path.join(repository, 'dist/coxswain/start.cjs'), 'internal', 'build-images'];
     await mustRun(process.execPath, [...command, `--state-dir=${repository}/.coxswain`]);
     const source = path.join(repository, '.coxswain/cache');
     const cache = path.join(stateDirectory, 'cache');

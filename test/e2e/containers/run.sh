@@ -26,7 +26,7 @@ else
   # Tests have a temporary HOME, so Go needs the paths of its caches.
   if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
   # local-image.ts reads a package of this build.
-  node dist/coxswain/start.cjs cluster images > /dev/null
+  node dist/coxswain/start.cjs internal build-images > /dev/null
 fi
 jest=(node node_modules/jest/bin/jest.js --selectProjects containers --runInBand "$@")
 # The images of Ryuk and of Java's checks cannot be pulled, so the tests stop their own containers.
@@ -37,7 +37,7 @@ if [ -z "${ENGINE:-}" ] && node test/support/docker/ping.mjs "${socket#unix://}"
 fi
 [ "$(id -u)" = 0 ] || skip 'no Docker Engine is running, and starting one needs root'
 # The sandbox has no network, so the images are built first.
-node dist/coxswain/start.cjs cluster images > /dev/null
+node dist/coxswain/start.cjs internal build-images > /dev/null
 engine_flags=()
 if [ "${ENGINE:-}" = newest ]; then
   programs=$PWD/.cache/containers/newest-docker engine_flags=(--feature=containerd-snapshotter=true)

@@ -63,7 +63,7 @@ function runOrder(project: ShopProject, cluster: string, seed: number) {
 beforeAll(async () => {
   await provideShopInputs();
   await mustRun('npm', ['install', `--prefix=${path.join(repository, vitestDirectory)}`, '--no-audit', 'vitest@3']);
-  await mustRun(process.execPath, [cli, 'cluster', 'images']);
+  await mustRun(process.execPath, [cli, 'internal', 'build-images']);
 });
 
 for (const [index, { cluster, onHost }] of clusters.entries()) {

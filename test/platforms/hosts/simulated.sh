@@ -2,7 +2,7 @@
 # Usage: simulated.sh [HOST...]
 #
 # Runs day.sh or lifecycle.sh on simulated hosts, by default on all of those in the case statement below. Requires root,
-# dist/, and the cache of "coxswain cluster images". No host has an external network.
+# dist/, and the cache of "coxswain internal build-images". No host has an external network.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 here=$PWD/test/platforms/hosts cache=$PWD/.coxswain/cache engine=$PWD/test/support/docker/engine.sh

@@ -2,7 +2,7 @@
 # Usage: run.sh [PART...]
 #
 # Boots a stock Debian 13 with its own kernel in QEMU, and creates clusters there. Requires root, dist/, kubectl from
-# "make deps", and the cache of "coxswain cluster images". The VM has no external network. The parts are:
+# "make deps", and the cache of "coxswain internal build-images". The VM has no external network. The parts are:
 #
 #   namespaces, docker   An ordinary user logs in and creates a cluster with that driver. Each has its own boot, so that
 #                        it finds no modules loaded. CREATE_FLAGS replaces --quick.
@@ -88,7 +88,7 @@ make_engine_files() { # make_engine_files DIR
 # Root has created a cluster before, so the images in its cache are unpacked.
 make_root_home() { # make_root_home HOME PACKAGE
   mkdir -p "$1/tmp"
-  XDG_CACHE_HOME=$1/.cache node "$2/dist/coxswain/start.cjs" cluster images --state-dir "$work/state"
+  XDG_CACHE_HOME=$1/.cache node "$2/dist/coxswain/start.cjs" internal build-images --state-dir "$work/state"
   rm -r "${work:?}/state"
 }
 

@@ -29,7 +29,7 @@ finish() {
   summarize
 }
 
-package() { rm -rf "$clone" && "$here/windows-clone.sh" "$clone" && node dist/coxswain/start.cjs cluster images; }
+package() { rm -rf "$clone" && "$here/windows-clone.sh" "$clone" && node dist/coxswain/start.cjs internal build-images; }
 image() { "$here/make-image.sh" "$work" "$clone/dist/package/coxswain_build_amd64.deb"; }
 start_libvirt() {
   "$here/fetch-qemu.sh" "$work/lab/qemu"

@@ -13,7 +13,7 @@ const packages = [
   'pkg/rootfs',
   'pkg/builder',
 ];
-const sources = execFileSync('find', [...packages, 'cmd/cli', 'cmd/cluster', '-name', '*.ts'], { cwd: repository })
+const sources = execFileSync('find', [...packages, 'cmd/cli', 'cmd/internal', '-name', '*.ts'], { cwd: repository })
   .toString()
   .split('\n')
   .filter((file) => file !== '' && !/\.(test|fixture)\.ts$|\/testing\//.test(file));

@@ -2,7 +2,7 @@
  * Usage: tsx fetch-node-docker.ts DIRECTORY
  *
  * Unpacks the Docker Engine that nodes get, unless it is there. DIRECTORY/helpers gets the programs that the engine
- * and its sandbox start, so that the host needs none of them. Run "coxswain cluster images" first.
+ * and its sandbox start, so that the host needs none of them. Run "coxswain internal build-images" first.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';

@@ -56,8 +56,8 @@ export class MockHost {
     const { directory } = this;
     await mustRun(coxswain[0] ?? '', [
       ...coxswain.slice(1),
-      'cluster',
-      'images',
+      'internal',
+      'build-images',
       `--state-dir=${repository}/.coxswain`,
     ]);
     const hosts = `127.0.0.1 localhost loopback.test\n${mockAddress} ${mockNames.join(' ')}\n`;

@@ -34,7 +34,7 @@ export const testStages: readonly Stage[] = [
   { name: 'readme', ...jestProject('readme'), needs: ['temporary nodes'], sharing: 'background' },
   {
     name: 'images',
-    command: [process.execPath, 'dist/coxswain/start.cjs', 'cluster', 'images'],
+    command: [process.execPath, 'dist/coxswain/start.cjs', 'internal', 'build-images'],
     needs: ['nodes'],
     sharing: 'background',
   },

@@ -20,7 +20,7 @@ import { stopControllerManager } from './stop-controller-manager.ts';
 
 const idleMs = 300_000;
 
-/** Runs `coxswain cluster checkpoint-agent NODE [CRI-SOCKET]`, until no command has used it for five minutes. */
+/** Runs `coxswain internal checkpoint-agent NODE [CRI-SOCKET]`, until no command has used it for five minutes. */
 export async function runCheckpointAgent(nodeName: string, criSocket = defaultCriSocket): Promise<void> {
   const clock = new SystemClock();
   const deps = { clock, logger: silentLogger, random: new SystemRandom() };

@@ -1,5 +1,5 @@
 /**
- * How the host drives the cluster in a container. It runs `coxswain cluster agent` there, and writes one request as a
+ * How the host drives the cluster in a container. It runs `coxswain internal agent` there, and writes one request as a
  * line of JSON. Each further line interrupts the request, as Ctrl+C would, unless the request has a body: then the rest
  * of the input is that. The agent responds with lines of events.
  */

@@ -67,7 +67,7 @@ export class ClusterContainer {
   }
 
   openBuildRelay(): Promise<Duplex> {
-    return this.open('cluster', 'build-relay', `--state-dir=${this.#directory}/state`);
+    return this.open('internal', 'build-relay', `--state-dir=${this.#directory}/state`);
   }
 
   nodesOf(states: readonly NodeState[]): readonly NestedNode[] {

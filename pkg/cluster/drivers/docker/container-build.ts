@@ -112,7 +112,7 @@ async function runBuild(container: Docker.Container, progress: (detail: string) 
   await startContainer(container, 'the container that builds the node image');
   const ports = relayedPorts();
   const exited = new AbortController();
-  const relay = [...coxswain, 'cluster', 'relay', ...ports.map(String)];
+  const relay = [...coxswain, 'internal', 'relay', ...ports.map(String)];
   void serveLoopback(() => openCommand(container, relay), ports, exited.signal);
   const { StatusCode } = (await container.wait().finally(() => exited.abort())) as { readonly StatusCode: number };
   if (StatusCode !== 0) throw buildFailure(text, StatusCode);

@@ -44,7 +44,7 @@ export class PortForwarder {
     rmSync(forwarderFiles.ports.pathIn(this.#stateDirectory), { force: true });
     const log = openSync(forwarderFiles.log.pathIn(this.#stateDirectory), 'a');
     const [program, ...args] = builtInCommand(bundle, [
-      'cluster',
+      'internal',
       'docker-forward',
       `--state-dir=${this.#stateDirectory}`,
     ]);
@@ -73,7 +73,7 @@ export class PortForwarder {
   }
 
   /**
-   * Runs the forwarder. `startRelay` starts `coxswain cluster relay` where it can reach the nodes. With `hostApiPort`,
+   * Runs the forwarder. `startRelay` starts `coxswain internal relay` where it can reach the nodes. With `hostApiPort`,
    * it also serves the API server there.
    */
   async run(

@@ -236,7 +236,7 @@ export class SandboxNetwork {
     if (port !== undefined && (await isListening(port))) return;
     const dashboard = await listenForDashboard(this.#paths.root);
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
-    spawnInSandbox(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(dashboard)]);
+    spawnInSandbox(this.#paths, 'page', ['internal', 'page', ...flags], [fileDescriptor(dashboard)]);
     dashboard.close();
   }
 
@@ -249,7 +249,7 @@ export class SandboxNetwork {
       this.#paths,
       'forward',
       [
-        ...['cluster', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
+        ...['internal', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
         ...['--kubeconfig', adminFile, '--state-file', sandboxFiles.ports.pathIn(this.#paths.root)],
         ...['--page-file', sandboxFiles.dashboard.pathIn(this.#paths.root)],
         ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
@@ -262,7 +262,7 @@ export class SandboxNetwork {
   /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
   #startUplink(): void {
     const flags = ['--lab-dir', this.#paths.root, '--listen', this.#uplinkSocket];
-    spawnOnHost(this.#paths, 'uplink', ['cluster', 'uplink', ...flags]);
+    spawnOnHost(this.#paths, 'uplink', ['internal', 'uplink', ...flags]);
   }
 }
 

@@ -1,4 +1,4 @@
-/** The contract between the host and `coxswain cluster stop-pods`, which runs on a node. */
+/** The contract between the host and `coxswain internal stop-pods`, which runs on a node. */
 
 /**
  * The longest grace periods. Critical pods, such as CSI drivers and network plugins, are stopped last, because other

@@ -111,6 +111,6 @@ test('a node of an earlier release gets a copy of this one', async () => {
   const { options, host, output } = rig(node);
   await shutDown(options, host);
   const [[file, text] = []] = node.files;
-  expect([text, node.commands.at(-1)]).toEqual(['this release', expect.stringContaining(`${file} cluster stop-pods`)]);
+  expect([text, node.commands.at(-1)]).toEqual(['this release', expect.stringContaining(`${file} internal stop-pods`)]);
   expect(output()).not.toContain('Warning');
 });

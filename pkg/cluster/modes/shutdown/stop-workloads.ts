@@ -22,7 +22,7 @@ function summarize(pods: readonly string[]): string {
 }
 
 async function runOnNode(node: ClusterNode, bundle: string, options: CommandOptions): Promise<void> {
-  const args = ['cluster', 'stop-pods', ...(node.criSocket === undefined ? [] : [node.criSocket])];
+  const args = ['internal', 'stop-pods', ...(node.criSocket === undefined ? [] : [node.criSocket])];
   checkResult(args, await execWithBundleFallback(node, args, bundle, options));
 }
 

@@ -16,7 +16,7 @@ ESBUILD_BINARY_PATH=$(node -p 'require.resolve("@esbuild/linux-x64/bin/esbuild")
 export ESBUILD_BINARY_PATH NODE_OPTIONS="--require=\"$here/as-arm64.cjs\"" XDG_CACHE_HOME=$work/cache
 unset COXSWAIN_BUSYBOX
 
-node "$bundle" cluster images --state-dir="$state" 2>&1 | tee "$work/build.log"
+node "$bundle" internal build-images --state-dir="$state" 2>&1 | tee "$work/build.log"
 if grep -q '^Warning: ' "$work/build.log"; then echo 'error: the nodes have a lesser component' >&2; exit 1; fi
 node --import tsx deploy/package/build-node-package.ts "$state/cache" "$bundle" "$out" --fast
 node "$bundle" cluster node-image --state-dir="$state"

@@ -42,7 +42,7 @@ async function readVersion(): Promise<KubernetesVersion> {
   return findKubernetesVersion(reply?.gitVersion ?? '') ?? newestKubernetesVersion;
 }
 
-/** Runs `coxswain cluster stop-pods [CRI-SOCKET]`. */
+/** Runs `coxswain internal stop-pods [CRI-SOCKET]`. */
 export async function runStopPods(criSocket = defaultCriSocket): Promise<void> {
   const cri = new CriClient(criSocket, { clock });
   // The pods must still be stopped if the command on the host has been killed.

@@ -4,8 +4,9 @@ import type { TunnelPlan } from '../../pkg/host-network/tunnel/tunnel-plan.ts';
 
 const serve = async (options: Options): Promise<void> => (await import('./services.ts')).serve(options);
 
-/** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
+/** The subcommands of `coxswain internal`. They are not for users, and can change in any release. */
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
+  'build-images': async (options) => (await import('./build-images.ts')).buildAllImages(options.optional('state-dir')),
   'check-components': async () => (await import('../cli/check-components.ts')).checkComponentsOfInput(),
   'checkpoint-agent': async ({ args: [, nodeName = '', criSocket] }) =>
     (await import('../../pkg/cluster/checkpoint/agent/run-agent.ts')).runCheckpointAgent(nodeName, criSocket),

@@ -9,7 +9,7 @@ export async function runInternalCommand(
 ): Promise<void> {
   const description = 'Runs a process that a cluster starts itself.';
   const options = parseOptions(
-    { name: 'coxswain cluster', version, description, rows: internalFlags, argumentsMax: Infinity },
+    { name: 'coxswain internal', version, description, rows: internalFlags, argumentsMax: Infinity },
     argv,
   );
   process.umask(0o022);

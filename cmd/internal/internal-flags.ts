@@ -12,7 +12,7 @@ export const internalFlags: readonly OptionRow[] = [
     type: 'string',
     description: 'forward: kubeconfig of the cluster whose Services get ports on the host; it may appear later.',
   },
-  { name: 'state-dir', type: 'string', description: "docker-forward: the cluster's state directory." },
+  { name: 'state-dir', type: 'string', description: "The cluster's state directory." },
   { name: 'state-file', type: 'string', description: 'forward: file to write these ports to.' },
   { name: 'page-file', type: 'string', description: "forward, page: file that contains the dashboard's token." },
   {

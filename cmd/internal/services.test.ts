@@ -38,7 +38,7 @@ async function setUp(): Promise<TranscriptCommands> {
   host.boot(0);
   const { main } = await import('./main.ts');
   return {
-    cluster: (args) => host.run(() => main(args)),
+    internal: (args) => host.run(() => main(args)),
     network: ([json = '']) => (network = { mirrors: [], ...(JSON.parse(json) as object) }),
   };
 }

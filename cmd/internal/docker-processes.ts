@@ -64,7 +64,7 @@ export function forward(stateDirectory: string): Promise<void> {
         signal,
       ),
       logRotation(forwarderFiles.log.pathIn(stateDirectory), new SystemClock(), logger).run(signal),
-      cluster && serveLoopback(() => cluster.open('cluster', 'relay', ...ports), ports.map(Number), signal),
+      cluster && serveLoopback(() => cluster.open('internal', 'relay', ...ports), ports.map(Number), signal),
       cluster &&
         forwardBuildEngine(
           stateDirectory,
