@@ -81,8 +81,7 @@ function select(line: CommandLine, session: Session, argument: string | undefine
   if (driverName !== undefined) throw new OptionError('--driver: the driver of an existing cluster cannot be changed');
   const name = explicitName ?? environmentName() ?? rule.name(clusters);
   const cluster = clusters.get(name);
-  // Without its name, a suggested command could select another cluster than "default".
-  session.selector = name === defaultName && name === clusters.impliedName() ? undefined : { name };
+  session.selector = { name };
   return { name, cluster, clusters, host };
 }
 

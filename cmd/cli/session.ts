@@ -1,7 +1,8 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { type Advice, type ClusterSelector, formatAdvice } from '../../pkg/base/advice.ts';
-import { protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
+import { defaultName } from '../../pkg/cluster/clusters.ts';
+import { clustersDirectory, protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
@@ -83,8 +84,20 @@ export class Session {
     return ['node', relative.startsWith('..') ? script : relative];
   }
 
+  /** Commands need no flag for "default" if it is the only cluster. */
+  get #cluster(): ClusterSelector | undefined {
+    const { selector } = this;
+    if (selector === undefined || !('name' in selector) || selector.name !== defaultName) return selector;
+    const directory = clustersDirectory(process.env);
+    const names = [
+      ...(existsSync(directory) ? readdirSync(directory) : []),
+      process.env['COXSWAIN_CLUSTER'] || defaultName,
+    ];
+    return names.every((name) => name === defaultName) ? undefined : selector;
+  }
+
   readonly format = (text: Advice): string =>
-    typeof text === 'string' ? text : formatAdvice(text, { cluster: this.selector, program: this.#program });
+    typeof text === 'string' ? text : formatAdvice(text, { cluster: this.#cluster, program: this.#program });
 
   host(): ClusterHost {
     const { installation } = this;

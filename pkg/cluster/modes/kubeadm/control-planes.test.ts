@@ -1,3 +1,4 @@
+import { formatAdvice } from '../../../base/advice.ts';
 import { ClientError } from '../../../client/client-error.ts';
 import { keepalivedConfig } from '../../../cluster-model/config/keepalived-config.ts';
 import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
@@ -44,7 +45,8 @@ test.each([
   [[true, false, false], /needs 2 of its 3 members, and m2-k8s, m3-k8s are down/],
 ])('the quorum warning for nodes with power states %j', (on, message) => {
   const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
-  const text = quorumWarning([...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)]);
+  const nodes = [...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)];
+  const text = formatAdvice(quorumWarning(nodes));
   if (message === '') expect(text).toBe('');
   else expect(text).toMatch(message);
 });
