@@ -1,3 +1,4 @@
+import { errorMessage } from '../base/errors.ts';
 import { getJson } from './get-json.ts';
 import type { Transport } from '../client/transport.ts';
 
@@ -32,4 +33,13 @@ export async function oldestRevision(
     else gone = middle;
   }
   return available;
+}
+
+/**
+ * Returns the revision from which a watch that failed with this error can start. A server can list older revisions
+ * from etcd than it can watch from its cache, for example after a restart.
+ */
+export function oldestWatchable(err: unknown): number | undefined {
+  const revision = /too old resource version: \d+ \((\d+)\)/.exec(errorMessage(err))?.[1];
+  return revision === undefined ? undefined : Number(revision);
 }

@@ -4,9 +4,9 @@ import { collectionPath, type ApiObject, type Resource } from '../client/resourc
 import type { Transport } from '../client/transport.ts';
 import { decodeWatch } from '../client/watch-stream.ts';
 import { idOf, type ObjectId } from '../history/change.ts';
-import type { History } from '../history/history.ts';
+import type { History, NewChange } from '../history/history.ts';
 import { getJson } from './get-json.ts';
-import { oldestRevision } from './oldest-revision.ts';
+import { oldestRevision, oldestWatchable } from './oldest-revision.ts';
 import { watchedResources } from '../history/watched-resources.ts';
 
 /**
@@ -53,17 +53,20 @@ function pendingRevisions(resource: Resource, first: List, now: List): Map<Objec
   return new Map([...gone, ...changed.map((item) => [id(item), revisionOf(item)] as const)]);
 }
 
-async function follow(
-  transport: Transport,
-  history: History,
-  resource: Resource,
-  since: number,
-  signal: AbortSignal,
-): Promise<void> {
+/** The history of one resource. */
+interface Part {
+  readonly initial: readonly (readonly [ObjectId, ApiObject])[];
+  readonly changes: readonly NewChange[];
+  /** Set if changes are missing, because the server can watch only from this later revision. */
+  readonly laterStart?: number;
+}
+
+async function follow(transport: Transport, resource: Resource, since: number, signal: AbortSignal): Promise<Part> {
   const { group, version, kind, plural } = resource;
   const first = await list(transport, resource, `?resourceVersion=${since}&resourceVersionMatch=Exact`, signal);
   const typed = { apiVersion: group === '' ? version : `${group}/${version}`, kind };
-  history.addInitial((first.items ?? []).map((item) => [idOf(plural, group, item), { ...item, ...typed }]));
+  const initial = (first.items ?? []).map((item) => [idOf(plural, group, item), { ...item, ...typed }] as const);
+  const changes: NewChange[] = [];
   const missing = pendingRevisions(resource, first, await list(transport, resource, '', signal));
   const end = linkSignal(signal);
   let quiet: Timer | undefined;
@@ -82,16 +85,26 @@ async function follow(
     wait();
     for await (const { type, object } of decodeWatch<ApiObject>(response.body)) {
       const [id, revision] = [idOf(plural, group, object), Number(object.metadata.resourceVersion)];
-      history.add({ revision, id, ...(type !== 'DELETED' && { after: object }) });
+      changes.push({ revision, id, ...(type !== 'DELETED' && { after: object }) });
       if ((missing.get(id) ?? Infinity) <= revision) missing.delete(id);
       wait();
     }
   } catch (err) {
-    if (!end.signal.aborted) throw err;
+    const laterStart = oldestWatchable(err);
+    if (laterStart === undefined && !end.signal.aborted) throw err;
+    // A resource that has not changed must not shorten the history of the others.
+    if (laterStart !== undefined && missing.size > 0) return { initial, changes, laterStart };
   } finally {
     quiet?.cancel();
     end.unlink();
   }
+  return { initial, changes };
+}
+
+async function followAll(transport: Transport, since: number, signal: AbortSignal): Promise<readonly Part[]> {
+  const parts = await Promise.all(watchedResources.map((resource) => follow(transport, resource, since, signal)));
+  const start = Math.max(...parts.map(({ laterStart = since }) => laterStart));
+  return start > since ? followAll(transport, start, signal) : parts;
 }
 
 /**
@@ -106,7 +119,10 @@ export async function readHistory(transport: Transport, history: History, since:
     const probe = `/api/v1/namespaces?limit=1&resourceVersion=${since}&resourceVersionMatch=Exact`;
     const isKnown = since !== undefined && (await getJson(transport, probe, signal)).status === 200;
     const from = isKnown ? since : await oldestRevision(transport, await latestRevision(transport, signal), signal);
-    await Promise.all(watchedResources.map((resource) => follow(transport, history, resource, from, signal)));
+    const parts = await followAll(transport, from, signal);
+    history.addInitial(parts.flatMap(({ initial }) => initial));
+    const changes = parts.flatMap((part) => part.changes).sort((a, b) => a.revision - b.revision);
+    for (const change of changes) history.add(change);
   } finally {
     timer.cancel();
   }

@@ -1,9 +1,8 @@
-import { errorMessage } from '../../base/errors.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
 import { idOf, type ObjectId } from '../../history/change.ts';
 import type { NewChange } from '../../history/history.ts';
-import { oldestRevision } from '../../recording/oldest-revision.ts';
+import { oldestRevision, oldestWatchable } from '../../recording/oldest-revision.ts';
 import type { BrowserTransport } from './browser-transport.ts';
 import { listCollection, pathOf, type Listing } from './collection.ts';
 import { watchBySocket } from './watch-socket.ts';
@@ -66,10 +65,10 @@ async function replay(
     const path = pathOf(to.collection, { watch: '1', resourceVersion: String(from.revision) });
     await watchBySocket(transport, path, onEvent, done.signal, () => waitForIdle());
   } catch (err) {
-    const floor = /too old resource version: \d+ \((\d+)\)/.exec(errorMessage(err))?.[1];
+    const floor = oldestWatchable(err);
     if (floor === undefined) throw err;
     // A collection that has not changed must not shorten the history of the others.
-    if (pending.size > 0) return { oldestWatchable: Number(floor) };
+    if (pending.size > 0) return { oldestWatchable: floor };
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', finish);
