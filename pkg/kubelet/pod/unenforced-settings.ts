@@ -40,5 +40,7 @@ function idWarnings(pod: Pod, mappedIds: number): readonly PodWarning[] {
 
 /** Returns a warning for each limit of the node that affects the pod. */
 export function unenforcedSettings(pod: Pod, { hasCgroups, mappedIds }: NodeAbilities): readonly PodWarning[] {
-  return [...(hasCgroups ? [] : limitWarnings(pod)), ...(mappedIds === undefined ? [] : idWarnings(pod, mappedIds))];
+  const aboutLimits = hasCgroups ? [] : limitWarnings(pod);
+  const aboutIds = mappedIds === undefined ? [] : idWarnings(pod, mappedIds);
+  return [...aboutLimits, ...aboutIds];
 }

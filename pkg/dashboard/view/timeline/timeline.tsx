@@ -57,7 +57,8 @@ function Bar({ store }: { readonly store: Store }) {
   const status = connectionText(connection);
   const present = store.source.recording === undefined ? labels.live : labels.endOfRecording;
   const connected = connection.isReady ? present : labels.connecting;
-  const live = !isNow ? labels.backToNow : lostSince === undefined ? connected : labels.notConnected;
+  const connectionLabel = lostSince === undefined ? connected : labels.notConnected;
+  const live = isNow ? connectionLabel : labels.backToNow;
   return (
     <div class="tl-bar">
       <Buttons store={store} />
