@@ -42,8 +42,8 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
   // From the commands down to the configuration.
   'pkg/kubeadm': words(`
     join init upgrade reset etcd preflight control-plane cluster kubelet pki plan node connections phases config`),
-  // From where the nodes run, through how Kubernetes runs on them, down to the migrations of their files.
-  'pkg/cluster': words('drivers modes checkpoint saved readiness migration'),
+  // From the migrations, which no other subpackage knows, through where and how Kubernetes runs, down to readiness.
+  'pkg/cluster': words('migrations drivers modes checkpoint saved readiness'),
   // From the stored files down to the interfaces.
   'pkg/cluster-model': words('state settings config contracts'),
   'pkg/host-network': words('uplink forwarding tunnel'),

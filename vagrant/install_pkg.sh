@@ -10,7 +10,7 @@ if [ ! -e /var/cache/coxswain/installed ]; then packages+=(/var/cache/coxswain/*
 if [ "${1:-}" = Main ] && ! command -v etcdctl >/dev/null; then packages+=(etcd-client); fi
 if [ ${#packages[@]} -gt 0 ]; then
   apt-get -q update
-  apt-get -q -o DPkg::Lock::Timeout=600 install -y --no-install-recommends "${packages[@]}"
+  apt-get -q -o DPkg::Lock::Timeout=600 install -y --reinstall --allow-downgrades --no-install-recommends "${packages[@]}"
   touch /var/cache/coxswain/installed
 fi
 kubeadm version

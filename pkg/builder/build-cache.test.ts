@@ -3,18 +3,15 @@ import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { BuildCache, cacheParts } from './build-cache.ts';
 
 let cache: BuildCache;
-const has = (name: string): boolean => existsSync(cache.pathOf(name));
 
 beforeEach(async () => {
   cache = new BuildCache(temporaryDirectory('build-cache-'));
   await cache.locked(() => cache.repair());
 });
 
-test('the cache of release 2.3.0 is removed', async () => {
-  mkdirSync(cache.pathOf('storage'));
+test('the record of release 2.3.0 is read', async () => {
   writeFileSync(cache.pathOf('usage.json'), '{"bootId":"a","images":{},"trees":{},"clusterImages":[]}');
   await cache.repair();
-  expect(has('storage')).toBe(false);
   expect(cache.record.contexts).toEqual({});
 });
 

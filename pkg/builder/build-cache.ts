@@ -31,7 +31,6 @@ export interface CacheRecord {
   readonly dockerEnv?: { readonly cacheBytesMax: number } | undefined;
 }
 
-/** Release 2.3.0 wrote other fields, which are dropped. */
 function completeRecord({ bootId = '', contexts = {}, baseImages = {}, dockerEnv }: Partial<CacheRecord>): CacheRecord {
   return { bootId, contexts, baseImages, dockerEnv };
 }
@@ -60,12 +59,6 @@ export const cacheParts = {
   /** Has the temporary directories of running commands. */
   builds: 'builds',
 } as const;
-
-/** The cache of Buildah, with which release 2.3.0 built. */
-export const formerCacheParts = ['storage', 'run', 'mounts'];
-
-/** The engine's data in release 2.4.0. A service of that release may still be running on it. */
-export const formerEngineParts = ['engine', 'unsynced'];
 
 /** Returns the path of a context's copy in the cache. */
 export function contextCopyName({ directory }: DirectoryContext): string {
@@ -106,16 +99,14 @@ export class BuildCache {
     return withClusterLock(this.directory, () => undefined, work, { signal });
   }
 
-  /** Removes what killed commands, a reboot and release 2.3.0 have left. The caller holds the lock. */
+  /** Removes what killed commands and a reboot have left. The caller holds the lock. */
   async repair(): Promise<void> {
-    const present = listDirectory(this.directory);
     const bootId = currentBootId();
     if (this.record.bootId !== bootId) {
       // An upload does not sync its files, so a power cut can leave them empty.
-      await this.remove([cacheParts.contexts, ...formerEngineParts.filter((name) => present.includes(name))]);
+      await this.remove([cacheParts.contexts]);
       await this.updateRecord({ bootId });
     }
-    await this.remove(formerCacheParts.filter((name) => present.includes(name)));
     for (const directory of abandonedWorkDirectories(this.pathOf(cacheParts.builds))) {
       await removePath(directory);
     }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { BuildCache, cacheParts, formerCacheParts, formerEngineParts } from './build-cache.ts';
+import { BuildCache, cacheParts } from './build-cache.ts';
 import type { BuildTarget } from './build-target.ts';
 import { stopIdleEngine, withEngine } from './engine-client.ts';
 import { engineNamesFile } from './engine/engine-names.ts';
@@ -21,7 +21,7 @@ export async function pruneBuildCache(stateDirectory: string): Promise<boolean> 
   const cache = new BuildCache(stateDirectory);
   // A shell may have the client of `coxswain docker-env` in its PATH.
   const programs = cache.record.dockerEnv === undefined ? cache.entries(cacheParts.programs) : [];
-  const parts = [cacheParts.stores, engineNamesFile.name, ...formerEngineParts, ...formerCacheParts, ...programs];
+  const parts = [cacheParts.stores, engineNamesFile.name, ...programs];
   if (!parts.some((name) => existsSync(cache.pathOf(name)))) {
     return false;
   }

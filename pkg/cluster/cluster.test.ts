@@ -5,7 +5,7 @@ import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backe
 import type { CompleteSpec } from '../cluster-model/settings/cluster-spec.ts';
 import { plannedNodes } from '../cluster-model/settings/resolve.ts';
 import { layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../cluster-model/state/layout.ts';
-import { fakeBackend, quietHost, startedCluster } from './testing/fake-backend.ts';
+import { fakeBackend, ownRecord, quietHost, startedCluster } from './testing/fake-backend.ts';
 import { FakeNode } from './testing/fake-node.ts';
 import { LocalCluster } from './cluster.ts';
 
@@ -23,7 +23,7 @@ function hostWith(overrides: (context: BackendContext) => Partial<ClusterBackend
 
 test('a creation that failed before kubeadm wrote its manifests resumes with other ranges', async () => {
   const spec = { driver: 'namespaces', podNetworkCidr: '10.1.0.0/16' } as const;
-  await stateFiles.record.write(directory, { version: 1, isComplete: false, spec });
+  await stateFiles.record.write(directory, ownRecord(spec, false));
   await sandboxFiles.nodeList.write(sandboxOf(directory), plannedNodes(spec));
   const host = hostWith((context) => ({ status: () => new NamespacesBackend(context).status() }));
   const running = await new LocalCluster(directory, host).start({}, { podNetworkCidr: '10.2.0.0/16' });
@@ -39,7 +39,7 @@ test('a reset keeps the later version of a snapshot that only the back end can s
     },
   }));
   const spec = { driver: 'docker', kubernetesVersion: '1.36' } as const;
-  await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
+  await stateFiles.record.write(directory, ownRecord(spec));
   states.set(directory, 'running');
   const cluster = new LocalCluster(directory, host);
   await cluster.reset();
@@ -89,7 +89,7 @@ test('a deletion with a time limit stops only the pods that can write to the hos
     const print = jest.fn();
     const host = hostWith(() => ({ stop, status: async () => ({ state: 'running', nodes: [node] }) }));
     const spec = { driver: 'namespaces', mounts: [{ hostPath: directory, nodePath: '/src', readOnly }] } as const;
-    await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
+    await stateFiles.record.write(directory, ownRecord(spec));
     await new LocalCluster(directory, { ...host, print }).delete({ podsMsMax: 5_000 });
     expect(node.commands).toEqual(readOnly ? [] : ['coxswain internal stop-pods']);
     expect([stop.mock.calls, print.mock.calls]).toEqual([[], []]);

@@ -18,7 +18,7 @@ import { freePort } from '../host/free-port.ts';
 import { removeGitIgnore } from '../host/git-ignore.ts';
 import { protectStateDirectory } from '../host/private-state.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
-import { driverOfFiles, migrateRecord, recordOfSandbox } from './migration/records.ts';
+import { completeRecord, driverOfFiles, recordOfSandbox } from './migrations/records.ts';
 import {
   differingSettings,
   hasSetting,
@@ -56,6 +56,9 @@ import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
 import type { PrunedImages } from '../images/retention/unused-images.ts';
 import { runPlan } from './start.ts';
+import { changeRelease, requireOwnNodes, type ReleaseChange } from './change-release.ts';
+import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';
+import { unmigratedBackend } from './migrations/unmigrated-backend.ts';
 
 export type StartOptions = Partial<
   Pick<
@@ -146,10 +149,9 @@ export class LocalCluster {
     return record.isComplete ? 'complete' : 'incomplete';
   }
 
-  /** Migrates the record of release 2.2.0 or older. The first command that changes the cluster stores the result. */
   get record(): ClusterRecord | undefined {
     const stored = this.#storedRecord;
-    return stored && migrateRecord(this.stateDirectory, stored);
+    return stored && completeRecord(this.stateDirectory, stored);
   }
 
   get versions(): Versions {
@@ -165,8 +167,15 @@ export class LocalCluster {
     return completeSpec(withChanges({ offline: isOffline }, this.#requested));
   }
 
-  /** Returns the cluster's back end, for an operation that does not start it. */
-  open(spec = this.spec): Promise<ClusterBackend> {
+  /** Returns the cluster's back end, for an operation that does not start it. Throws if another release is running. */
+  async open(spec = this.spec): Promise<ClusterBackend> {
+    const backend = await this.#openAnyRelease(spec);
+    await requireOwnNodes(this.record, backend);
+    return backend;
+  }
+
+  /** Only `status`, `stop` and `delete` of the result work with the nodes of another release. */
+  async #openAnyRelease(spec = this.spec): Promise<ClusterBackend> {
     if (hasCluster(this.stateDirectory)) protectStateDirectory(this.stateDirectory);
     const versions = {
       read: (): Versions => this.versions,
@@ -177,11 +186,23 @@ export class LocalCluster {
         await writeRecord(this.stateDirectory, { ...record, spec: changed, upgradingTo });
       },
     };
-    return this.#host.backendOf({ stateDirectory: this.stateDirectory, spec, host: this.#host, versions });
+    const context = { stateDirectory: this.stateDirectory, spec, host: this.#host, versions, migrateDisks };
+    return unmigratedBackend(context) ?? this.#host.backendOf(context);
   }
 
   async status(): Promise<ClusterStatus> {
     return (await this.open()).status();
+  }
+
+  /** For a list of clusters. The nodes may be those of another release, so run nothing on them. */
+  async statusOfAnyRelease(): Promise<ClusterStatus> {
+    return (await this.#openAnyRelease()).status();
+  }
+
+  #changeRelease(stops: ReleaseChange['stops'], requested = this.#requested): Promise<void> {
+    const { stateDirectory, record } = this;
+    const openBackend = (): Promise<ClusterBackend> => this.#openAnyRelease();
+    return changeRelease({ stateDirectory, host: this.#host, record, requested, openBackend, stops });
   }
 
   /**
@@ -222,13 +243,14 @@ export class LocalCluster {
     given: ClusterSpec,
     options: StartOptions & Pick<ClusterRequest, 'force'>,
   ): Promise<RunningCluster> {
+    const changes = withChanges(this.#requested, given);
+    await this.#changeRelease('nothing', changes);
     const { record, stateDirectory } = this;
     const host = this.#host;
-    const changes = withChanges(this.#requested, given);
     const request = { profile: profiles.library, ...options, action, changes };
     const present = await this.open(withChanges(record?.spec ?? completeSpec({}), { driver: changes.driver }));
     if (action === 'reset') present.require('reset');
-    const observed = await observeCluster(stateDirectory, await present.status(), record, request, host.env);
+    const observed = await observeCluster(stateDirectory, await present.status(), record, request, host);
     const plan = planCluster(record, request, observed);
     const backend = await this.open(plan.spec);
     const run = { stateDirectory, plan, request, observed, backend, host };
@@ -241,7 +263,7 @@ export class LocalCluster {
 
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop({ force = false } = {}): Promise<ShutdownResult> {
-    return this.locked(async () => (await this.open(this.#survivingSpec)).stop(force));
+    return this.locked(async () => (await this.#openAnyRelease(this.#survivingSpec)).stop(force));
   }
 
   /** Like `spec`, but it survives damaged files. Without a usable record, the files show which driver it was. */
@@ -263,14 +285,17 @@ export class LocalCluster {
       await checkRemovable(stateDirectory, purge ? 'everything' : 'nodes');
       const own = stateFiles.record.readUnlessDamaged(stateDirectory);
       const spec = this.#survivingSpec;
-      const backend = await this.open(spec);
+      const backend = await this.#openAnyRelease(spec);
       // Neither a full disk nor a damaged file may keep the cluster from being deleted.
       const warn = (err: unknown): void => this.#host.print(`Warning: cannot stop the pods: ${errorMessage(err)}`);
       if (own?.isComplete === true && writesToHost(spec) && !force)
         await (podsMsMax === undefined
           ? backend.stop(false).then(throwIfInterrupted, warn)
           : stopPodsWithin(podsMsMax, backend, this.#host).catch(warn));
-      await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
+      await this.#host.progress.phase('nodes deleted', async () => {
+        await prepareDeletion(stateDirectory);
+        await backend.delete({ purge, keepsSharedImages });
+      });
       await afterNodes?.();
       if (purge) {
         await removeKubeconfig(stateDirectory);
@@ -303,14 +328,27 @@ export class LocalCluster {
     return { ...status, backend };
   }
 
-  /** Upgrades a running cluster to this release, and to a Kubernetes version if one is given or a change is unfinished. */
+  /**
+   * Upgrades a cluster to this release, which restarts it unless it runs this build. Then it changes the Kubernetes
+   * version, if one is given or a change is unfinished. That keeps the pods running.
+   */
   upgrade(kubernetesVersion = this.#requested.kubernetesVersion): Promise<void> {
     return this.locked(async () => {
       const wanted = kubernetesVersion ?? this.record?.upgradingTo;
-      const { backend } = await this.#running(wanted === undefined ? 'upgrade' : 'upgrade --kubernetes-version');
+      if (wanted !== undefined) (await this.#openAnyRelease()).require('upgrade --kubernetes-version');
+      await this.#changeRelease(wanted === undefined ? 'other build' : 'other release');
+      const backend = await this.open();
+      const { state } = await backend.status();
+      if (state === 'none' && this.creation !== 'complete')
+        throw new ClusterError('not-up', 'no cluster is up', advice`run ${coxswain('create')}`);
       // "make upgrade" accepts the settings of "make up".
       const changes = { ...settingsWith(this.#requested, 'isChangeable'), kubernetesVersion: undefined };
-      if (differingSettings(changes, this.spec).length > 0) return (await this.start()).backend.upgrade(wanted);
+      const needsUpgrade = this.record?.needsUpgrade === true;
+      if (needsUpgrade || state !== 'running' || differingSettings(changes, this.spec).length > 0) {
+        const started = await this.start();
+        if (wanted !== undefined || !needsUpgrade) await started.backend.upgrade(wanted);
+        return;
+      }
       for (const warning of await backend.check()) this.#host.print(`Warning: ${warning}`);
       await backend.upgrade(wanted);
     });

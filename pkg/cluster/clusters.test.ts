@@ -158,6 +158,7 @@ test('a new cluster has one etcd member, and one of release 2.0.0 keeps three', 
   await clusters.create('a', docker);
   await clusters.create('b', { ...docker, etcdMembers: 3 });
   const file = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
+  await clusters.get('a').stop();
   writeFileSync(file, JSON.stringify({ version: 1, spec: docker, isComplete: true }));
   await clusters.start('a');
   expect(state.boots.map(({ etcdMembers }) => etcdMembers)).toEqual([1, 3, 3]);

@@ -153,7 +153,7 @@ export class NamedClusters {
   async #summary(name: string): Promise<ClusterSummary> {
     const cluster = this.get(name);
     const { record, spec } = cluster;
-    const { nodes, exited = [] } = await cluster.status();
+    const { nodes, exited = [] } = await cluster.statusOfAnyRelease();
     const nodesUp = nodes.filter(({ isUp }) => isUp).length;
     const unfinished = lockHolder(cluster.stateDirectory) === undefined ? 'Incomplete' : 'Creating';
     const finished = nodesUp === 0 ? 'Stopped' : nodesUp < nodes.length || exited.length > 0 ? 'Degraded' : 'Running';

@@ -100,8 +100,8 @@ function methodsOf(
 ): AgentMethods & Readonly<Record<string, unknown>> {
   const open = (engineHost?: EngineHost, requested?: ClusterSpec): LocalCluster => {
     // The engine publishes ports of the container's own address.
-    const backendOf: ClusterHost['backendOf'] = (context) =>
-      NamespacesBackend.open(context, { listenAddress: '0.0.0.0', engineHost });
+    const backendOf: ClusterHost['backendOf'] = async (context) =>
+      new NamespacesBackend(context, { listenAddress: '0.0.0.0', engineHost });
     return new LocalCluster(stateDirectory, { ...host, backendOf }, requested);
   };
   const cluster = open();

@@ -17,11 +17,11 @@ const spec = { driver: 'namespaces', quick: true, offline: true } as const;
 const files: Readonly<Record<string, string>> = {
   'coxswain-cluster.json': JSON.stringify({ version: 1, isComplete: true, spec }),
   kubeconfig: 'server: https://127.0.0.1:7443\nuser: admin@embedded\n',
-  'lab/machines.json': JSON.stringify(plannedNodes(spec)),
-  'lab/quick.json': '[]',
-  'lab/host-port': '7443',
-  'lab/cgroup': 'none',
-  'lab/nodes/m-k8s/srv/data': 'old',
+  'sandbox/nodes.json': JSON.stringify(plannedNodes(spec)),
+  'sandbox/quick.json': '[]',
+  'sandbox/host-port': '7443',
+  'sandbox/cgroup': 'none',
+  'sandbox/nodes/m-k8s/srv/data': 'old',
   'bin/coxswain.cjs': 'bundle',
   'bin/crun-rootless': 'script',
 };
@@ -53,7 +53,7 @@ describe.each([
     expect([await clusters.delete('dev'), existsSync(inCluster(''))]).toEqual([true, false]);
   });
 
-  test.each(['lab/machines.json', 'lab/quick.json'])('%s: a start names it, and boots nothing', async (name) => {
+  test.each(['sandbox/nodes.json', 'sandbox/quick.json'])('%s: a start names it, and boots nothing', async (name) => {
     damage(name);
     const start = jest.spyOn(NamespacesBackend.prototype, 'start').mockRejectedValue(new Error('booted'));
     await expect(
@@ -82,10 +82,10 @@ test.each([
   ['between', ['nodes.former', 'nodes.new'], 'nodes.new'],
   ['after', ['nodes.former', 'nodes'], 'nodes'],
 ])('a reset that was interrupted %s its renames leaves whole disks, and nothing else', async (_, present, kept) => {
-  rmSync(inCluster('lab/nodes'), { recursive: true });
-  for (const name of [...present, 'saving']) write(`lab/${name}/data`, name);
-  await finishReset(inCluster('lab'));
+  rmSync(inCluster('sandbox/nodes'), { recursive: true });
+  for (const name of [...present, 'saving']) write(`sandbox/${name}/data`, name);
+  await finishReset(inCluster('sandbox'));
   await removeLeftovers(inCluster(''));
-  expect(readdirSync(inCluster('lab')).filter((name) => /^(nodes|saving)/.test(name))).toEqual(['nodes']);
-  expect(readFileSync(inCluster('lab/nodes/data'), 'utf8')).toBe(kept);
+  expect(readdirSync(inCluster('sandbox')).filter((name) => /^(nodes(?!\.json)|saving)/.test(name))).toEqual(['nodes']);
+  expect(readFileSync(inCluster('sandbox/nodes/data'), 'utf8')).toBe(kept);
 });

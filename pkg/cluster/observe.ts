@@ -1,16 +1,15 @@
 import { isFreePort } from '../base/http/free-port.ts';
-import type { ClusterStatus } from './drivers/backend.ts';
+import type { ClusterHost, ClusterStatus } from './drivers/backend.ts';
 import { isFastTimersEnvironment, isOfflineEnvironment } from '../cluster-model/config/cluster-settings.ts';
 import { freePort } from '../host/free-port.ts';
 import { hostRoutes } from '../host/host-networks.ts';
-import type { Environment } from '../host/host-user.ts';
-import { hasUnknownOrigin } from './migration/records.ts';
 import { type ClusterSpec, specOfNodes } from '../cluster-model/settings/cluster-spec.ts';
 import { specOfQuickFlags } from '../cluster-model/settings/quick-flags.ts';
 import { openedManifest, readManifest } from './saved/open-cluster.ts';
 import type { ClusterRecord } from '../cluster-model/state/formats.ts';
 import { sandboxOf } from '../cluster-model/state/layout.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
+import { bundleRelease } from '../rootfs/bundle-files.ts';
 
 /** Returns the settings of the snapshot that a request restores, if it restores one. */
 async function observeSnapshot(
@@ -31,7 +30,7 @@ export async function observeCluster(
   { state, holdsApiPort = false, unrecorded }: ClusterStatus,
   record: ClusterRecord | undefined,
   request: ClusterRequest,
-  env: Environment,
+  { env, bundle }: ClusterHost,
 ): Promise<ObservedState> {
   const snapshot = await observeSnapshot(sandboxOf(stateDirectory), request);
   const needsPort =
@@ -44,5 +43,5 @@ export async function observeCluster(
     routes: hostRoutes(),
     freePort: needsPort ? await freePort(request.reservedPorts) : undefined,
   };
-  return { state, holdsApiPort, unrecorded, host, ...snapshot, hasUnknownOrigin: hasUnknownOrigin(stateDirectory) };
+  return { state, holdsApiPort, unrecorded, host, ...snapshot, build: await bundleRelease(bundle) };
 }

@@ -5,7 +5,8 @@ import { profiles } from '../cluster-model/settings/profiles.ts';
 import { type HostConditions, completeSpec } from '../cluster-model/settings/resolve.ts';
 
 const stored: ClusterRecord = {
-  version: 2,
+  version: 3,
+  migration: 0,
   isComplete: true,
   hasAnyPort: true,
   followsOfflineVariable: true,
@@ -133,7 +134,6 @@ test('a Vagrant cluster starts with the settings that release 2.1.0 recorded for
 
 test.each([
   [undefined, { action: 'reset' }, {}, 'there is no cluster to reset'],
-  [stored, { action: 'reset' }, { hasUnknownOrigin: true }, 'release 1.36.0 created this cluster'],
   [ofVagrant, { changes: { quick: true } }, {}, '--quick: not supported by the vagrant driver'],
   [ofVagrant, {}, { isOffline: true }, 'unset COXSWAIN_OFFLINE'],
   [stored, { changes: { workers: 21 } }, {}, '--workers: must be 0 to 20'],

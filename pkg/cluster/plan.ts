@@ -21,6 +21,7 @@ import type { Profile } from '../cluster-model/settings/profiles.ts';
 import { completeSpec, resolveSpec, type HostConditions } from '../cluster-model/settings/resolve.ts';
 import { currentSpec } from '../cluster-model/state/cluster-record.ts';
 import type { ClusterOwner, ClusterRecord } from '../cluster-model/state/formats.ts';
+import { ownRelease } from './migrations/release.ts';
 
 export interface ClusterRequest
   extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force' | 'recoversEtcd'> {
@@ -45,8 +46,8 @@ export interface ObservedState extends Pick<ClusterStatus, 'state' | 'holdsApiPo
   readonly saved?: ClusterSpec | undefined;
   /** The settings of the cluster from which that snapshot was saved, as far as it has recorded them. */
   readonly savedSettings?: ClusterSpec | undefined;
-  /** Whether release 1.36.0 created the cluster without recording how. */
-  readonly hasUnknownOrigin?: boolean;
+  /** The hash of this build's sources. */
+  readonly build?: string | undefined;
 }
 
 export interface Plan {
@@ -111,7 +112,7 @@ function settledSettings(spec: CompleteSpec): ClusterSpec {
 function newRecord(
   unfinished: ClusterRecord | undefined,
   { changes, inherited = {}, fallback, profile, source, owner }: ClusterRequest,
-  { host, saved, unrecorded = {}, holdsApiPort }: ObservedState,
+  { host, saved, unrecorded = {}, holdsApiPort, build }: ObservedState,
 ): ClusterRecord {
   const earlier: ClusterSpec = {
     ...(unfinished?.spec ?? unrecorded),
@@ -133,8 +134,9 @@ function newRecord(
   return {
     ...unfinished,
     ...(owner !== undefined && { owner }),
-    ...(changes.mounts !== undefined && { hasNamedMounts: true }),
-    version: 2,
+    version: 3,
+    ...ownRelease,
+    build,
     spec,
     isComplete: false,
     followsOfflineVariable: given.offline === undefined && !spec.offline,
@@ -151,7 +153,6 @@ function changedRecord(record: ClusterRecord, { changes }: ClusterRequest, obser
   });
   return {
     ...record,
-    ...(changes.mounts !== undefined && { hasNamedMounts: true }),
     spec,
     followsOfflineVariable: record.followsOfflineVariable === true && changes.offline === undefined,
     hasAnyPort: record.hasAnyPort === true && changes.apiPort === undefined,
@@ -224,13 +225,6 @@ function versionAfterReset(
   { changes }: ClusterRequest,
   observed: ObservedState,
 ): KubernetesVersion {
-  if (observed.hasUnknownOrigin === true) {
-    throw new ClusterError(
-      'command-failed',
-      'release 1.36.0 created this cluster, and did not record its settings',
-      advice`run ${coxswain('delete')} and ${coxswain('create')} for a new cluster`,
-    );
-  }
   if (record === undefined || observed.state === 'none') {
     throw new ClusterError('not-up', 'there is no cluster to reset', advice`run ${coxswain('create')}`);
   }

@@ -9,7 +9,6 @@ import { connectAdmin } from './readiness/admin-client.ts';
 import { ClusterError, isNodeFailure } from '../cluster-model/contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
 import { stepRunner } from '../host/step-runner.ts';
-import { rejectInheritedMounts } from './migration/shared-mounts.ts';
 import { hasSetting, withChanges } from '../cluster-model/settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../cluster-model/settings/range-conflicts.ts';
 import { withoutResumeHint } from './modes/kubeadm/run-kubeadm.ts';
@@ -40,7 +39,7 @@ function warn(host: ClusterHost, warnings: readonly Advice[]): void {
 }
 
 /** Throws if a cluster cannot start with its settings, before anything is created or stopped. */
-async function checkSettings({ stateDirectory, plan, request, observed, backend, host }: PlanRun): Promise<void> {
+async function checkSettings({ plan, request, observed, backend, host }: PlanRun): Promise<void> {
   const { name, spec, before, existing, version } = plan;
   if (name === 'restore') backend.require('--from');
   if (request.from !== undefined && request.changes.kubernetesVersion !== undefined)
@@ -49,7 +48,6 @@ async function checkSettings({ stateDirectory, plan, request, observed, backend,
   if (existing !== undefined && observed.state !== 'none' && name !== 'reset' && hasOtherVersion)
     backend.require('upgrade --kubernetes-version');
   checkConflicts(spec, before);
-  if (existing !== undefined) rejectInheritedMounts(stateDirectory, plan.record);
   if (before === undefined) checkFlagFiles(spec);
   if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
   const warnings = await backend.check();
@@ -65,7 +63,7 @@ async function checkSettings({ stateDirectory, plan, request, observed, backend,
 
 /**
  * The record of a new cluster precedes its first node, so that `delete` finds whatever a killed command leaves. That of
- * an existing cluster changes here only if it was migrated.
+ * an existing cluster is written here only if it was lost.
  */
 async function recordSettings({ stateDirectory, plan }: PlanRun): Promise<void> {
   await writeRecord(stateDirectory, plan.existing ?? plan.record);
@@ -104,7 +102,7 @@ async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster
     host.print(`Keeping API server port ${apiPort}: it can change only while the cluster is stopped`);
   if (plan.version === undefined && upgradingTo !== undefined)
     host.print(advice`The change to Kubernetes ${upgradingTo} is unfinished. Run ${coxswain('upgrade')} to resume it.`);
-  await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, isComplete: true });
+  await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, needsUpgrade: undefined, isComplete: true });
 }
 
 async function changeVersion(run: PlanRun, { versions }: StartedCluster): Promise<void> {
@@ -122,7 +120,10 @@ async function runSteps(run: PlanRun): Promise<StartedCluster> {
   const step = stepRunner(stateDirectory, host.signal);
   await step(() => checkSettings(run));
   await step(() => recordSettings(run));
-  const started = await step(() => backend.start({ ...request, plan: plan.name, recorded: plan.record.spec }));
+  const { spec: recorded, upgradingTo } = plan.record;
+  // The rest of an unfinished change of the version upgrades all components.
+  const needsUpgrade = upgradingTo === undefined ? plan.record.needsUpgrade : undefined;
+  const started = await step(() => backend.start({ ...request, plan: plan.name, recorded, needsUpgrade }));
   await step(() => publishPorts(run));
   await step(() => completeRecord(run, started));
   await step(() => changeVersion(run, started));

@@ -50,10 +50,10 @@ describe.each([
 test("a cluster of release 2.4.0 without the user's kubeconfig is reached with the one of its node", async () => {
   await stateFiles.connection.remove(directory);
   rmSync(kubeconfigOf(directory));
-  mkdirSync(`${directory}/lab/nodes/m-k8s/etc/upper/kubernetes`, { recursive: true });
-  writeFileSync(`${directory}/lab/nodes/m-k8s/etc/upper/kubernetes/admin.conf`, adminText);
-  writeFileSync(`${directory}/lab/machines.json`, '[{"name":"m-k8s","ip":"192.0.2.10","role":"control-plane"}]');
-  writeFileSync(`${directory}/lab/host-port`, '8443');
+  mkdirSync(`${directory}/sandbox/nodes/m-k8s/etc/upper/kubernetes`, { recursive: true });
+  writeFileSync(`${directory}/sandbox/nodes/m-k8s/etc/upper/kubernetes/admin.conf`, adminText);
+  writeFileSync(`${directory}/sandbox/nodes.json`, '[{"name":"m-k8s","ip":"192.0.2.10","role":"control-plane"}]');
+  writeFileSync(`${directory}/sandbox/host-port`, '8443');
   expect(connection()).toMatchObject({ server: 'https://127.0.0.1:8443', token: { text: 'admin' } });
 });
 

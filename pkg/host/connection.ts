@@ -29,7 +29,7 @@ function connectionOnDisk(stateDirectory: string): string | undefined {
   return admin && withTlsServerName(withServer(admin, `https://127.0.0.1:${port}`), 'kubernetes');
 }
 
-/** Releases before 2.5.0 wrote only the user's kubeconfig. The disks of containers and VMs are out of reach. */
+/** The file may be lost. The disks of containers and VMs are out of reach. */
 function recoverConnection(stateDirectory: string): string | undefined {
   return connectionOnDisk(stateDirectory) ?? adminEntries(stateFiles.kubeconfig.read(stateDirectory) ?? '');
 }
@@ -41,7 +41,7 @@ export function readConnection(stateDirectory: string): string {
   throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', advice`run ${coxswain('start')}`);
 }
 
-/** Returns the path of that kubeconfig, and writes it first for a cluster of release 2.4.0 or earlier. */
+/** Returns the path of that kubeconfig, and writes it first if it is missing. */
 export function provideConnectionFile(stateDirectory: string): string {
   const file = stateFiles.connection.pathIn(stateDirectory);
   if (stateFiles.connection.read(stateDirectory) !== undefined) return file;

@@ -7,7 +7,7 @@ const root = realpathSync(temporaryDirectory('covered-'));
 const at = (name: string): string => path.join(root, name);
 
 beforeAll(() => {
-  for (const name of ['run/disk/state/lab', 'runs/state', 'data/state', 'home']) {
+  for (const name of ['run/disk/state/sandbox', 'runs/state', 'data/state', 'home']) {
     mkdirSync(at(name), { recursive: true });
   }
   symlinkSync('../run/disk', at('home/disk'));
@@ -18,7 +18,7 @@ beforeAll(() => {
 test.each([
   ['a directory elsewhere', ['runs/state'], []],
   ['a missing directory', ['run/missing'], []],
-  ['a directory and one inside it', ['run/disk/state/lab', 'run/disk/state'], ['run/disk/state']],
+  ['a directory and one inside it', ['run/disk/state/sandbox', 'run/disk/state'], ['run/disk/state']],
   ['a link to a covered directory', ['home/disk/state'], ['run/disk/state']],
   ['a covered link', ['run/link/state'], ['run/link/state']],
   ['a link through a covered link', ['home/chain/state'], ['run/link/state']],

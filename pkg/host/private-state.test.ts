@@ -5,7 +5,7 @@ import { rootUser, testWith } from '../base/testing/host-features.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { protectStateDirectory, protectUserCache } from './private-state.ts';
 
-const clusterFiles = ['coxswain-cluster.json', 'kubeconfig', 'lab/host-port', 'bin/coxswain.cjs', 'cache/layout'];
+const clusterFiles = ['coxswain-cluster.json', 'kubeconfig', 'sandbox/host-port', 'bin/coxswain.cjs', 'cache/layout'];
 
 /** Returns a directory with the modes that release 2.4.0 gave it. */
 function openDirectory(files: readonly string[]): string {
@@ -22,13 +22,13 @@ const mode = (entry: string): string => (statSync(entry).mode & 0o777).toString(
 
 function modesAfterProtection(directory: string): Readonly<Record<string, string>> {
   protectStateDirectory(directory);
-  return Object.fromEntries(['.', 'lab', 'cache', 'bin'].map((name) => [name, mode(path.join(directory, name))]));
+  return Object.fromEntries(['.', 'sandbox', 'cache', 'bin'].map((name) => [name, mode(path.join(directory, name))]));
 }
 
 test('a state directory is closed at its root', () => {
   expect(modesAfterProtection(openDirectory(clusterFiles))).toEqual({
     '.': '700',
-    lab: '700',
+    sandbox: '700',
     cache: '700',
     bin: '755',
   });
@@ -36,9 +36,9 @@ test('a state directory is closed at its root', () => {
 
 test("a directory with the user's files keeps its mode", () => {
   const withNotes = openDirectory([...clusterFiles, 'notes.txt']);
-  expect(modesAfterProtection(withNotes)).toMatchObject({ '.': '755', lab: '700', cache: '700' });
+  expect(modesAfterProtection(withNotes)).toMatchObject({ '.': '755', sandbox: '700', cache: '700' });
   const withOwnCache = openDirectory([...clusterFiles.slice(0, -1), 'cache/page.html']);
-  expect(modesAfterProtection(withOwnCache)).toMatchObject({ '.': '755', lab: '700', cache: '755' });
+  expect(modesAfterProtection(withOwnCache)).toMatchObject({ '.': '755', sandbox: '700', cache: '755' });
 });
 
 test("any failed I/O call is reported, and leaves the mode of a directory with the user's files", async () => {
@@ -57,7 +57,7 @@ testWith(rootUser)('the user who ran sudo reaches the kubeconfig, but not the di
   const directory = openDirectory(clusterFiles);
   protectStateDirectory(directory);
   chownSync(`${directory}/kubeconfig`, 4321, 4321);
-  expect(modesAfterProtection(directory)).toMatchObject({ '.': '711', lab: '700', cache: '700' });
+  expect(modesAfterProtection(directory)).toMatchObject({ '.': '711', sandbox: '700', cache: '700' });
 });
 
 test.each([

@@ -32,7 +32,6 @@ import {
   kubeconfigOf,
   isDeclared,
   isTransient,
-  layoutOf,
   sandboxFiles,
   sandboxOf,
 } from '../cluster-model/state/layout.ts';
@@ -192,8 +191,6 @@ export async function removeLeftovers(stateDirectory: string): Promise<void> {
   const entriesIn = async (directory: string, prefix: string): Promise<readonly string[]> =>
     (await namesIn(directory)).filter((name) => name.startsWith(prefix)).map((name) => path.join(directory, name));
   const images = [
-    // Releases before 2.3.0 staged a load in the layout.
-    ...(await entriesIn(layoutOf(stateDirectory), '.load.')),
     ...(await entriesIn(sandboxFiles.replacedImages.pathIn(root), '.')),
     `${sandboxFiles.nodeTemplate.pathIn(root)}.new`,
   ];

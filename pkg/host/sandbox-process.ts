@@ -7,7 +7,7 @@ import { sandboxFiles, binFiles, sandboxOf, binOf, nodeDirectory } from '../clus
 import { bootFiles } from '../cluster-model/state/node-disk.ts';
 
 export interface SandboxPaths {
-  /** The sandbox's directory, .coxswain/lab. */
+  /** The sandbox's directory, .coxswain/sandbox. */
   readonly root: string;
   /** The cluster's copy of deploy/node. */
   readonly scripts: string;
@@ -35,12 +35,6 @@ export function enclosingCgroup(processDirectory: string, name: string): string 
 
 function isSameDirectory(a: string, b: string): boolean {
   return a === b || attempt(() => realpathSync(a) === realpathSync(b)) === true;
-}
-
-/** Returns the directory of the init script that a node's PID 1 runs. `processDirectory` is a directory in a proc file system. */
-export function scriptsOfInit(processDirectory: string): string | undefined {
-  const args = readValue(path.join(processDirectory, 'cmdline')).split('\0');
-  return args.find((arg) => arg.endsWith('/init-node.sh'))?.replace(/\/[^/]*$/, '');
 }
 
 /** Returns the arguments of an init script, or none if the process is not the PID 1 that runs it. */

@@ -23,7 +23,7 @@ export function isCopyOf(stateDirectory: string, original: string): boolean {
   return existsSync(original) && realpathSync(original) !== realpathSync(stateDirectory);
 }
 
-/** Whether this is a symbolic link that another cluster has too, because release 2.4.0 or older has forked it. */
+/** Whether this is a symbolic link that another cluster has too, as after a copy with hard links. */
 export function isSharedLink(entry: string): boolean {
   const stats = lstatSync(entry, { throwIfNoEntry: false });
   return stats?.isSymbolicLink() === true && stats.nlink > 1;
@@ -32,10 +32,9 @@ export function isSharedLink(entry: string): boolean {
 /** Throws if a directory that the cluster would write to contains the user's files. */
 export async function claimDirectories(stateDirectory: string, ...wanted: readonly DirectoryName[]): Promise<void> {
   for (const name of wanted) {
-    const { path: directory, markers, leftBehind }: OwnedDirectory = ownedDirectories[name];
+    const { path: directory, markers }: OwnedDirectory = ownedDirectories[name];
     const present = await namesIn(directory.pathIn(stateDirectory));
-    if (present.some((entry) => isDeclared(markers, entry)) || present.every((entry) => leftBehind?.test(entry)))
-      continue;
+    if (present.some((entry) => isDeclared(markers, entry)) || present.length === 0) continue;
     throw new ClusterError(
       'boot-failed',
       `${directory.pathIn(stateDirectory)} contains files that do not belong to the cluster, such as ${present[0]}`,

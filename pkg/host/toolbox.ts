@@ -28,7 +28,7 @@ function namespaceFlags(pid: number, kinds: readonly NamespaceKind[]): readonly 
 
 /**
  * Runs the tools of the nodes' root filesystem on the host, which therefore needs none of its own. Without a root
- * filesystem, as in the state directory of release 1.36.0, it runs the host's tools.
+ * filesystem, as before the first build, it runs the host's tools.
  */
 export class Toolbox {
   readonly #stateDirectory: string;

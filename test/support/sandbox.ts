@@ -1,4 +1,4 @@
-// Lets shell scripts and tests in other namespaces use the sandbox of the namespaces driver. ROOT is STATE/lab.
+// Lets shell scripts and tests in other namespaces use the sandbox of the namespaces driver. ROOT is STATE/sandbox.
 //
 //   node --import tsx test/support/sandbox.ts start ROOT | stop ROOT | sweep
 //   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP [COMMAND...] | outbound-access ROOT PID | pause ROOT

@@ -83,7 +83,7 @@ case $1 in
   copy-nodes) rm -rf "$2/node_modules"; mkdir -p "$2"; cp -a $packages "$2/" ;;
   # In the sandbox's PID namespace, the relay exits with the nodes.
   relay-to-nodes)
-    exec nsenter --target "$(< "$installation/../state/lab/pid")" --net --pid -- node "$program" internal relay ;;
+    exec nsenter --target "$(< "$installation/../state/sandbox/pid")" --net --pid -- node "$program" internal relay ;;
   # These words never change, so that the host can stop a cluster of any release.
   cluster) exec node "$program" internal "${@:2}" ;;
   *) exec node "$program" "$@" ;;

@@ -18,7 +18,7 @@ import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { resolveTag } from '../../images/outbound/registry-digest.ts';
 import { LayerCache } from '../../images/registry/layer-cache.ts';
 import { cacheOf, sandboxOf } from '../../cluster-model/state/layout.ts';
-import { BuildCache, cacheParts, formerEngineParts } from '../build-cache.ts';
+import { BuildCache, cacheParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
 import { writeDockerCommand } from '../docker-command.ts';
@@ -163,13 +163,13 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
   };
 }
 
-/** Returns the directory of the programs, and removes what only releases up to 2.4.0 need. */
+/** Returns the directory of the programs, and removes their other versions. */
 async function preparePrograms(setup: EngineSetup, cache: BuildCache): Promise<string> {
   const programs = await prepareBuilder(cache, { ...setup, caFiles: setup.config.network.caFiles });
   // The command may name another version of the programs, which no engine needs now.
   await writeDockerCommand(setup, programs);
   const otherPrograms = cache.entries(cacheParts.programs).filter((name) => cache.pathOf(name) !== programs);
-  await cache.remove([...otherPrograms, ...formerEngineParts]);
+  await cache.remove(otherPrograms);
   return programs;
 }
 

@@ -18,7 +18,6 @@ export type DriverFeature =
   | 'image'
   | 'image build'
   | 'docker-env'
-  | 'upgrade'
   | 'upgrade --kubernetes-version'
   | 'disconnect';
 
@@ -35,9 +34,6 @@ interface DriverTraits {
   readonly alternatives?: Readonly<Record<string, Advice>>;
 }
 
-const upgradeByHand =
-  'install the new package on each node, then run "kubeadm upgrade apply" on m-k8s and "kubeadm upgrade node" on the others';
-
 export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
   namespaces: { nodeKind: 'Linux namespaces', hasFeatures: true, isSelfContained: true },
   docker: { nodeKind: 'in a container', hasFeatures: true, isSelfContained: false },
@@ -51,7 +47,6 @@ export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
       load: 'push the image to a registry that the nodes can reach',
       image: advice`run crictl on each node (${coxswain('shell', 'NODE', 'crictl', 'images')})`,
       'image build': 'build the image with Docker or Podman, and push it to a registry that the nodes can reach',
-      upgrade: upgradeByHand,
       'upgrade --kubernetes-version':
         'run "kubeadm upgrade apply VERSION" on m-k8s, then "kubeadm upgrade node" on the others',
     },

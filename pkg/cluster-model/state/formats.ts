@@ -3,7 +3,7 @@ import { isJsonObject } from '../../base/json.ts';
 import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
 import type { EngineHost, NetworkSettings } from '../config/cluster-settings.ts';
-import { findDriver } from '../contracts/driver-features.ts';
+import { driverNames } from '../contracts/driver-features.ts';
 import { gatewayOf, nodeNetworkCidr } from '../contracts/topology.ts';
 import { isCompleteSpec, withConstantDefaults, type ClusterSpec, type CompleteSpec } from '../settings/cluster-spec.ts';
 import type { FileFormat } from './stored-file.ts';
@@ -45,8 +45,16 @@ export interface ClusterOwner {
 
 /** The only source of a cluster's settings. */
 export interface ClusterRecord {
-  /** Increment this when release 2.3.0 could no longer use the record, and extend migration/records.ts. */
-  readonly version: 2;
+  /** The format of this file. Other changes of the stored data are migrations. */
+  readonly version: 3;
+  /** The number of the last migration that has finished. See pkg/cluster/migrations/README.md. */
+  readonly migration: number;
+  /** The version of Coxswain that has last booted the nodes. Releases up to 2.5.0 did not record it. */
+  readonly release?: string | undefined;
+  /** The hash of that release's sources. */
+  readonly build?: string | undefined;
+  /** Set from a change of the build until the control plane and the add-ons have followed it. */
+  readonly needsUpgrade?: true | undefined;
   readonly spec: CompleteSpec;
   /** False until the first start has succeeded. */
   readonly isComplete: boolean;
@@ -56,8 +64,6 @@ export interface ClusterRecord {
   readonly hasAnyPort?: boolean;
   /** Whether the user has left `offline` open, in which case COXSWAIN_OFFLINE applies to each start. */
   readonly followsOfflineVariable?: boolean;
-  /** Whether the user has named the mounts. A fork of release 2.5.0 or older has inherited them instead. */
-  readonly hasNamedMounts?: true;
   /** The user's kubeconfig files to which the cluster's context was added. */
   readonly kubeconfigs?: readonly string[];
   /** Only a temporary cluster has one. */
@@ -65,22 +71,32 @@ export interface ClusterRecord {
 }
 
 /** A record of release 2.0.0 to 2.2.0. */
-export interface PartialRecord extends Omit<ClusterRecord, 'version' | 'spec'> {
+export interface PartialRecord extends Omit<ClusterRecord, 'version' | 'migration' | 'spec'> {
   readonly version: 1;
   readonly spec: ClusterSpec;
 }
 
 export type StoredRecord = ClusterRecord | PartialRecord;
 
-export const recordFormat = json<StoredRecord>((record) => {
-  const driver = findDriver(record.spec.driver);
+/** A record of release 2.3.0 to 2.5.0. */
+interface UnnumberedRecord extends Omit<ClusterRecord, 'version' | 'migration'> {
+  readonly version: 2;
+}
+
+function decodeRecord(stored: StoredRecord | UnnumberedRecord): StoredRecord | undefined {
+  // Release 2.0.0 called the namespaces driver "lab".
+  const name: unknown = stored.spec.driver;
+  const driver = name === 'lab' ? 'namespaces' : driverNames.find((known) => known === name);
   if (driver === undefined) return undefined;
-  if (record.version === 1) return { ...record, spec: { ...record.spec, driver } };
+  if (stored.version === 1) return { ...stored, spec: { ...stored.spec, driver } };
+  const record = stored.version === 2 ? ({ ...stored, version: 3, migration: 0 } as const) : stored;
   // A record lacks the settings that were added after it was written.
-  const spec = withConstantDefaults(record.spec);
-  const isKnown = (record.version as unknown) === 2 && isCompleteSpec(spec);
+  const spec = withConstantDefaults({ ...record.spec, driver });
+  const isKnown = (record.version as unknown) === 3 && Number.isInteger(record.migration) && isCompleteSpec(spec);
   return isKnown && kubernetesVersions.includes(spec.kubernetesVersion) ? { ...record, spec } : undefined;
-});
+}
+
+export const recordFormat = json<StoredRecord>(decodeRecord);
 
 /** The container engine of a Docker cluster. Release 2.0.0 did not record it. */
 export interface EngineRecord {

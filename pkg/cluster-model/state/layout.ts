@@ -1,6 +1,6 @@
 /**
  * Every path that Coxswain writes in a state directory and in the user's cache. Either can be any directory, including
- * one in which the user has a `bin`, `cache` or `lab`, so host/removal.ts removes only what is declared here.
+ * one in which the user has a `bin`, `cache` or `sandbox`, so host/removal.ts removes only what is declared here.
  */
 import path from 'node:path';
 import { advice, coxswain } from '../../base/advice.ts';
@@ -69,13 +69,11 @@ export const sandboxFiles = {
   // These describe the nodes' disks.
   nodes: new StoredPath('nodes'),
   /** Written last, because it marks the cluster as existing. */
-  nodeList: new StoredFile('machines.json', listFormat<NodeSpec>('ip'), { fix: restoreOrDelete }),
+  nodeList: new StoredFile('nodes.json', listFormat<NodeSpec>('ip'), { fix: restoreOrDelete }),
   // Each boot derives the next two from the record, for the sandbox's processes and to recover a lost record.
   /** The flags of `coxswain single-node`. Only a quick cluster has them. */
   quickFlags: new StoredFile('quick.json', listFormat<string>(), { fix: restoreOrDelete }),
   runtime: new StoredFile('runtime', formats.runtimeFormat),
-  /** The flags that release 1.36.0 created the cluster with. Later releases write none. */
-  creationFlags: new StoredFile('begun.json', listFormat<string>(), { fix: restoreOrDelete }),
   /** The snapshot that the cluster was restored from. */
   saved: new StoredPath('saved'),
   /** The copy of the disks that a save or a fork packs. */
@@ -84,15 +82,13 @@ export const sandboxFiles = {
   replacedImages: new StoredPath('replaced-images'),
   /** The unpacked image layers to which the nodes have symbolic links. */
   sharedLayers: new StoredPath('layers'),
-  /** Exists once the nodes no longer share layers as hard links, as those of release 2.3.0 did. */
-  layersConverted: new StoredFile('layers-converted', textFormat),
   /** A containerd root with the built-in images, from which new nodes and the next template are seeded. */
   builtInTemplate: new StoredPath('built-in-template'),
   /** A containerd root with the loaded and restored images, from which new nodes are seeded. */
   nodeTemplate: new StoredPath('node-template'),
   localRegistry: new StoredPath('local-registry'),
   /** It persists, so that an open browser tab reconnects after a restart. */
-  dashboard: new StoredFile('page.json', formats.dashboardFormat, { isPrivate: true }),
+  dashboard: new StoredFile('dashboard.json', formats.dashboardFormat, { isPrivate: true }),
   /** Exists while the user wants a tunnel, and names its link. The tunnel's process exits when it is removed. */
   tunnel: new StoredFile('tunnel', textFormat),
 
@@ -100,8 +96,6 @@ export const sandboxFiles = {
   hostPort: new StoredFile('host-port', formats.portFormat),
   mounts: new StoredFile('mounts.json', listFormat<HostMount>('hostPath')),
   registry: new StoredFile('registry.json', formats.registryFormat, { isPrivate: true }),
-  /** Release 1.36.0 kept the registry's key here. */
-  registryKey: new StoredFile('registry.key', textFormat),
 
   // These describe the running processes, and mean nothing after a reboot of the host.
   cgroup: new StoredPath('cgroup'),
@@ -118,7 +112,7 @@ export const sandboxFiles = {
 };
 
 /** The processes of a sandbox that have a log. */
-export const sandboxLogs = ['lab', 'forward', 'page', 'uplink'] as const;
+export const sandboxLogs = ['sandbox', 'forward', 'uplink'] as const;
 export type SandboxLog = (typeof sandboxLogs)[number];
 export const sandboxLog = (root: string, name: SandboxLog): string => path.join(root, `${name}.log`);
 
@@ -183,32 +177,23 @@ export interface OwnedDirectory {
   readonly names: RegExp;
   /** Entries that only a cluster creates, and that mark the directory as its own. They are written first. */
   readonly markers: RegExp;
-  /** Entries that a purge by release 2.0.0 left behind. */
-  readonly leftBehind?: RegExp;
 }
 
-/** The subdirectories of a state directory. The last pattern of each has the names that only release 1.36.0 wrote. */
+/** The subdirectories of a state directory. */
 export const ownedDirectories = {
   sandbox: {
-    path: new StoredPath('lab'),
-    names: namesOf(sandboxFiles, `(${sandboxLogs.join('|')})\\.log(\\.1)?`, 'uplink\\.(ready|sock)'),
+    path: new StoredPath('sandbox'),
+    names: namesOf(sandboxFiles, `(${sandboxLogs.join('|')})\\.log(\\.1)?`),
     markers: /^(cgroup|host-port)$/,
   },
   bin: {
     path: new StoredPath('bin'),
-    names: namesOf(binFiles, ...bundleCommands, ...toolCommands, 'docker(d|-proxy|-init)?', 'node'),
+    names: namesOf(binFiles, ...bundleCommands, ...toolCommands, 'docker(d|-proxy|-init)?'),
     markers: new RegExp(`^(coxswain\\.cjs|${markerTool})$`),
-    leftBehind: /^(sudo|etcdctl)$/,
   },
   cache: {
     path: new StoredPath('cache'),
-    names: namesOf(
-      cacheFiles,
-      ...generatedBuilds,
-      'rootfs-\\w+|\\.build-\\w+',
-      `${imageChangePrefix}[\\w-]+`,
-      'pulled|coxswain-base\\.tar|docker|node|node-layout|\\.(docker|node)\\.\\w{6}',
-    ),
+    names: namesOf(cacheFiles, ...generatedBuilds, 'rootfs-\\w+|\\.build-\\w+', `${imageChangePrefix}[\\w-]+`),
     markers: /^(debs|layout)$/,
   },
 } as const satisfies Readonly<Record<string, OwnedDirectory>>;

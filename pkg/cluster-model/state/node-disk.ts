@@ -117,7 +117,7 @@ export function hasEntriesUsedAtBoot(directory: string): boolean {
   return /^($|etc|cni|disk|var-log$|var-lib(\/kubelet)?$)/.test(directory);
 }
 
-/** Reports whether the host uses this path below `lab/nodes`. A snapshot may have only a file or directory there. */
+/** Reports whether the host uses this path below `sandbox/nodes`. A snapshot may have only a file or directory there. */
 export function isUsedByHost(file: string): boolean {
   const entry = file.split('/').slice(1).join('/');
   return runtimeData.test(entry) || isUsedAtBoot(entry);

@@ -14,6 +14,7 @@ import type { PrunedImages } from '../../images/retention/unused-images.ts';
 import type { ClusterSpec, CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import type { ShutdownHost, ShutdownResult } from '../modes/shutdown/shut-down.ts';
 import type { Installation } from '../../host/package-directory.ts';
+import type { MigrateDisks } from '../saved/open-cluster.ts';
 
 /** The environment that all clusters of one process share. */
 export interface ClusterHost extends Installation, ShutdownHost {
@@ -35,6 +36,8 @@ export interface BackendContext {
   readonly stateDirectory: string;
   readonly spec: CompleteSpec;
   readonly host: ClusterHost;
+  /** Applies to the disks of a snapshot, after they are unpacked. */
+  readonly migrateDisks: MigrateDisks;
   /** The versions in the cluster's record. They are the only part that changes in the middle of an operation. */
   readonly versions: { read(): Versions; write(versions: Versions): Promise<void> };
 }
@@ -68,6 +71,8 @@ export interface StartRequest {
   readonly hasImages?: boolean | undefined;
   /** Recovers etcd's data if it is damaged, which can lose the latest writes. */
   readonly recoversEtcd?: boolean | undefined;
+  /** Whether the control plane and the add-ons are still those of another build. */
+  readonly needsUpgrade?: boolean | undefined;
   /** A reset does not wait for pods to exit. */
   readonly force?: boolean | undefined;
 }
@@ -111,7 +116,7 @@ export interface ClusterBackend {
   save(file: string): Promise<SaveResult>;
   /** Takes, deletes or returns to a checkpoint. All nodes must be running. After a power cut, repeat a rollback. */
   checkpoint?(action: CheckpointAction, name: string): Promise<void>;
-  /** Upgrades a running cluster to this release, and to a Kubernetes version if one is given. */
+  /** Runs `kubeadm upgrade` on running nodes of this release, with a Kubernetes version if one is given. */
   upgrade(version: KubernetesVersion | undefined): Promise<void>;
   /** Copies images to all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
   load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;

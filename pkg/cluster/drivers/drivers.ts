@@ -20,7 +20,7 @@ import { vagrantBackend } from './vagrant/vagrant-backend.ts';
 export async function openBackend(context: BackendContext): Promise<ClusterBackend> {
   switch (context.spec.driver) {
     case 'namespaces':
-      return NamespacesBackend.open(context);
+      return new NamespacesBackend(context);
     case 'docker': {
       const objects = await EngineObjects.connect(context.stateDirectory);
       return objects.isLegacy ? legacyDockerBackend(context, objects) : new DockerBackend(context, objects);

@@ -179,16 +179,6 @@ test.each([
   expect(writes).toEqual(isRevoked ? revocation : []);
 });
 
-test("the fixed token is removed from every node's kubeadm configuration", async () => {
-  const { options, nodes } = rig();
-  await startOn(options, all);
-  for (const { files } of nodes)
-    files.set(kubeadmConfigFile, 'bootstrapTokens:\n- token: "123456.1234567890123456"\n  ttl: 0s\nkind: Init\n');
-  await startOn(options, all);
-  for (const { files } of nodes)
-    expect(files.get(kubeadmConfigFile)).toMatch(/token: "(?!123456)\w{6}\.\w{16}"\n {2}ttl: 1h\nkind: Init\n$/);
-});
-
 test('the load balancer address pool is created once, and not recreated after the user deletes it', async () => {
   const { options } = rig();
   const posts: string[] = [];

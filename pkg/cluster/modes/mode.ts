@@ -8,10 +8,10 @@ export interface ClusterMode extends ShutdownMode, VersionMode {
   /** How many RSA keys a new control plane needs before it can start. */
   readonly earlyKeyCount: number;
   readonly createBootstrap: BootstrapFactory;
-  /** Throws if the nodes cannot move to this release while they are running. */
-  requireLiveUpgrade(): void;
-  /** Whether the nodes run another release, which an upgrade can replace while they are running. */
-  needsLiveUpgrade(nodes: readonly ClusterNode[]): Promise<boolean>;
+  /** Whether the control plane runs the programs of another build than the nodes have. */
+  runsOtherBuild(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<boolean>;
+  /** Moves the control plane and the add-ons to the build that the nodes have. Other pods keep running. */
+  upgradeComponents(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void>;
 }
 
 export interface BackendOptions extends BringUpOptions {

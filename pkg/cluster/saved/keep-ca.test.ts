@@ -20,7 +20,7 @@ beforeEach(async () => {
   root = temporaryDirectory('keep-ca-');
   pki = path.join(root, 'nodes/m-k8s/etc/upper/kubernetes/pki');
   mkdirSync(pki, { recursive: true });
-  writeFileSync(path.join(root, 'machines.json'), JSON.stringify([{ name: 'm-k8s', ip: '192.0.2.10' }]));
+  writeFileSync(path.join(root, 'nodes.json'), JSON.stringify([{ name: 'm-k8s', ip: '192.0.2.10' }]));
   writeCa(await createCa('kubernetes', Date.now() - dayMs, Date.now() + dayMs));
 });
 

@@ -9,6 +9,7 @@ import { blobFile, digestOf, manifestBytesMax } from '../../images/oci/oci.ts';
 import { keepReplacedBuild } from '../../images/retention/replaced-builds.ts';
 import { sampleImage, writeSampleLayout } from '../../images/testing/sample-images.ts';
 import { imagesToSave, isBuiltImage } from './node-images.ts';
+import { markLoaded } from '../../images/oci/layout-index.ts';
 
 const folder = temporaryDirectory('node-images-');
 
@@ -30,7 +31,10 @@ sha256:bb           application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB
 test('only the images that every installation builds are omitted from a snapshot', () => {
   const layout = path.join(folder, 'layout');
   mkdirSync(layout);
-  const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
+  const manifests = [
+    row('docker.io/library/nginx:1.22', 'sha256:n'),
+    markLoaded(row('docker.io/own/app:1', 'sha256:a')),
+  ];
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\n');
   const isBuilt = isBuiltImage(layout);
@@ -40,20 +44,19 @@ test('only the images that every installation builds are omitted from a snapshot
   expect(isBuilt(row('docker.io/own/app:1', 'sha256:a'))).toBe(false);
   // The image of the release that first started the node.
   expect(isBuilt(row('docker.io/library/coxswain:1.36.0-7b74a416f0', 'sha256:old'))).toBe(true);
-  // Release 1.36.0 did not record names.
-  writeFileSync(path.join(layout, 'loaded'), '');
-  expect(isBuiltImage(layout)(row('docker.io/library/nginx:1.22', 'sha256:n'))).toBe(false);
 });
 
 test('loaded images are saved before any node has pulled them, including those of a restored snapshot', () => {
   const [layout, saved] = [path.join(folder, 'brought'), path.join(folder, 'opened')];
   mkdirSync(layout);
-  const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
+  const manifests = [
+    row('docker.io/library/nginx:1.22', 'sha256:n'),
+    markLoaded(row('docker.io/own/app:1', 'sha256:a')),
+  ];
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
-  expect(userImages({ layout, saved })).toEqual([]);
   // A copy of this directory may share the list but lack the images that were loaded later.
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\ndocker.io/own/app:2\n');
-  expect(userImages({ layout, saved })).toEqual([row('docker.io/own/app:1', 'sha256:a')]);
+  expect(userImages({ layout, saved })).toEqual([manifests[1]]);
   mkdirSync(saved);
   const index = { ...row('docker.io/own/test:1', 'sha256:t'), mediaType: 'index' };
   writeFileSync(path.join(saved, 'index.json'), JSON.stringify({ manifests: [index] }));

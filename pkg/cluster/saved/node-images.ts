@@ -1,7 +1,7 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import { isComponentImage } from '../../images/store/built-in-images.ts';
 import type { BlobStores } from '../../images/oci/blob-stores.ts';
-import { loadedImages, userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
+import { userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
 import { listedImages } from '../../images/ctr-tables.ts';
 import { namedRow } from '../../images/oci/image-archives.ts';
 import type { ImageUser } from '../../images/retention/image-users.ts';
@@ -11,8 +11,6 @@ import {
   digestOfName,
   imageName,
   isPulledImage,
-  loadedAnnotation,
-  loadedNames,
   markPulled,
   registryDigestOf,
   replacedAnnotation,
@@ -37,15 +35,11 @@ export async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[
 
 /**
  * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
- * contains both; see `loadedNames`.
+ * contains both.
  */
 export function isBuiltImage(layout: string): (image: LayoutImage) => boolean {
   const digests = new Map(builtImages(layout).map((image) => [imageName(image), image.digest]));
-  const isAnyLoaded = loadedNames(layout)?.size === 0;
-  const unmarked = loadedImages(layout).filter(({ annotations }) => annotations?.[loadedAnnotation] === undefined);
-  const isBuilt = (name: string, digest: string): boolean =>
-    isComponentImage(name) ||
-    (digests.get(name) === digest && !isAnyLoaded && !unmarked.some((image) => imageName(image) === name));
+  const isBuilt = (name: string, digest: string): boolean => isComponentImage(name) || digests.get(name) === digest;
   const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
   // Each pull also adds a digest reference.
   return (image) =>

@@ -30,6 +30,9 @@ import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
 import { pathExists } from '../../cluster-model/state/stored-file.ts';
 import { withKeptCa } from './keep-ca.ts';
 
+/** Brings the disks in a directory, which any release may have saved, to the current layout. */
+export type MigrateDisks = (nodes: string) => Promise<void>;
+
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
 function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
   return work().catch((cause: unknown) => {
@@ -84,6 +87,7 @@ export async function openCluster(
   stateDirectory: string,
   hostPort: number,
   progress: Progress,
+  migrate?: MigrateDisks,
 ): Promise<boolean> {
   const manifest = await readManifest(file);
   const root = sandboxOf(stateDirectory);
@@ -100,7 +104,7 @@ export async function openCluster(
   await sandboxFiles.hostPort.write(root, hostPort);
   makePrivate(root);
   await progress.phase('snapshot extracted', () =>
-    withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest))),
+    withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest, migrate))),
   );
   return true;
 }
@@ -109,7 +113,12 @@ export async function openCluster(
  * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. The nodes
  * of a cluster that was not restored from a snapshot get disks with only the CA, and the result is false.
  */
-export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
+export async function resetDisks(
+  root: string,
+  halt: () => Promise<void>,
+  progress: Progress,
+  migrate?: MigrateDisks,
+): Promise<boolean> {
   const manifest = await openedManifest(root);
   const nodes = sandboxFiles.nodes.pathIn(root);
   const fresh = `${nodes}.new`;
@@ -117,7 +126,7 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   requireUnmounted(nodes, fresh, former);
   if (manifest !== undefined)
     await progress.phase('initial disks extracted', () =>
-      withClusterErrors(() => unpackDisks(root, manifest, sandboxFiles.saved.pathIn(root))),
+      withClusterErrors(() => unpackDisks(root, manifest, sandboxFiles.saved.pathIn(root), migrate)),
     );
   await halt();
   await adoptSavedImages(imagePlaces(path.dirname(root)));
@@ -145,7 +154,7 @@ export async function finishReset(root: string): Promise<void> {
     await rename(`${nodes}.new`, nodes);
 }
 
-async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {
+async function unpack(file: string, root: string, manifest: ClusterManifest, migrate?: MigrateDisks): Promise<void> {
   const saved = sandboxFiles.saved.pathIn(root);
   const nodes = sandboxFiles.nodes.pathIn(root);
   for (const left of [saved, nodes, `${nodes}.new`]) await removePath(left);
@@ -153,7 +162,7 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
   try {
     await mkdir(saved, { mode: 0o700 });
     await extractClusterFile(file, saved);
-    await unpackDisks(root, manifest, file);
+    await unpackDisks(root, manifest, file, migrate);
     await adoptSavedImages(imagePlaces(path.dirname(root)));
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
@@ -173,7 +182,12 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
   2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
 
 /** Extracts the disks of the cluster's snapshot to `nodes.new`. `origin` is the name to use in errors. */
-async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
+async function unpackDisks(
+  root: string,
+  manifest: ClusterManifest,
+  origin: string,
+  migrate?: MigrateDisks,
+): Promise<void> {
   const { compression, diskBytes, nodes, savedAt } = manifest;
   const fresh = `${sandboxFiles.nodes.pathIn(root)}.new`;
   const disks = path.join(sandboxFiles.saved.pathIn(root), 'disks');
@@ -205,6 +219,7 @@ async function unpackDisks(root: string, manifest: ClusterManifest, origin: stri
       makeReadableDirectory(kubelet);
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }
+    await migrate?.(fresh);
     // The disks must be complete before they get the name that nodes boot from.
     await toolboxFor(root).sync(fresh);
   } catch (err) {

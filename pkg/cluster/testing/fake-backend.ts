@@ -1,6 +1,10 @@
 import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../drivers/backend.ts';
 import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { FakeNode } from './fake-node.ts';
+import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
+import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
+import { ownRelease } from '../migrations/release.ts';
 
 /** Returns a host that prints nothing, and whose clusters have these back ends. */
 export function quietHost(
@@ -11,6 +15,11 @@ export function quietHost(
   const progress = new Progress(quiet, () => 0, false);
   const paths = { deployDirectory: '', bundle: '' };
   return { ...paths, backendOf: async (context) => backendOf(context), env: {}, progress, print: quiet, ...changes };
+}
+
+/** Returns the record of a cluster that this release has created. */
+export function ownRecord(spec: ClusterSpec, isComplete = true): ClusterRecord {
+  return { version: 3, ...ownRelease, spec: completeSpec(spec), isComplete };
 }
 
 /** Returns what a back end reports after it has started a cluster with the wanted settings. */

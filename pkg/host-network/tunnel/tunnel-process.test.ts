@@ -30,7 +30,7 @@ async function update(): Promise<readonly string[]> {
 beforeEach(async () => {
   host.boot(0);
   failingCommand = undefined;
-  host.files.write('/state/lab/tunnel');
+  host.files.write('/state/sandbox/tunnel');
   for (const family of ['ipv4', 'ipv6']) host.files.makeDirectory(`/proc/sys/net/${family}/conf/${link}`);
   host.program = ({ argv }) => {
     const line = argv.join(' ');

@@ -4,7 +4,6 @@ import path from 'node:path';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { blobsOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
 import { isPackagedImage } from '../store/built-in-images.ts';
-import { loadedImages } from '../store/cluster-images.ts';
 import {
   imageName,
   indexesAnnotation,
@@ -30,7 +29,7 @@ export function loadedRow(
 }
 
 /** A hash, because team/my/app and team/my_app are different images. Later files win over earlier ones. */
-const refFileName = (name: string): string => `zz-loaded-${digestOf(name).slice(-32)}.json`;
+export const refFileName = (name: string): string => `zz-loaded-${digestOf(name).slice(-32)}.json`;
 
 async function addFiles(layout: OciLayout, row: LayoutImage, stores: BlobStores): Promise<void> {
   const name = imageName(row);
@@ -68,13 +67,9 @@ export async function removeUnusedFiles(directory: string, former: readonly Layo
   }
 }
 
-/**
- * The list is never removed, because it keeps other clusters from taking over this layout. It is never empty either:
- * release 1.36.0 left it empty to say that any image may be the user's.
- */
+/** The list is never removed or empty, because it keeps other clusters from taking over this layout. */
 async function writeLoadedNames(directory: string, change: (names: readonly string[]) => string[]): Promise<void> {
   const current = loadedNames(directory);
-  if (current?.size === 0) return;
   const names = new Set(change([...(current ?? [])]));
   if (names.size === (current?.size ?? 0)) return;
   await replaceFile(path.join(directory, 'loaded'), `${[...names].join('\n') || 'none'}\n`);
@@ -94,11 +89,9 @@ export async function setLoadedImages(
   const layout = new OciLayout(directory);
   const newNames = rows.map(imageName);
   const isMarked = (row: LayoutImage): boolean => row.annotations?.[loadedAnnotation] !== undefined;
-  // Release 1.36.0 did not mark the rows of loaded images, and wrote them over those of built-in ones.
-  const unmarked = new Set(loadedImages(directory).flatMap((row) => (isMarked(row) ? [] : imageName(row))));
   const isOutdated = (row: LayoutImage): boolean => {
     const name = imageName(row);
-    return names.includes(name) && (isMarked(row) || unmarked.has(name) || !isPackagedImage(name));
+    return names.includes(name) && (isMarked(row) || !isPackagedImage(name));
   };
   // First, so that an interrupted load never leaves the user's images in a layout that is shared as built-in.
   await writeLoadedNames(directory, (current) => [...current, ...newNames]);

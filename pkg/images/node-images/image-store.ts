@@ -1,7 +1,6 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { loadedImages } from '../store/cluster-images.ts';
-import { builtImages, imagesHash, loadedAnnotation, loadedNames, type LayoutImage } from '../oci/layout-index.ts';
+import { builtImages, imagesHash, type LayoutImage } from '../oci/layout-index.ts';
 import { importImages } from './import-images.ts';
 import { isSeeded } from './seed-images.ts';
 import { removePath } from '../../host/removal.ts';
@@ -24,9 +23,6 @@ async function unpackForContainerd(
 ): Promise<void> {
   progress('unpacking images');
   const images = builtImages(layout);
-  // Release 1.36.0 did not mark a user's images, which must keep the times and extended attributes of their files.
-  const hasUnmarked = loadedImages(layout).some(({ annotations }) => annotations?.[loadedAnnotation] === undefined);
-  if (hasUnmarked || loadedNames(layout)?.size === 0) return importImages(directory, { layout, images });
   const cache = path.join(directory, '../..');
   // Most files of the built-in images were copied from these entries.
   const originals = (await readdir(cache))

@@ -52,8 +52,6 @@ const templateDirectory = ({ nodes }: ImagePlaces): string => sandboxFiles.nodeT
 export async function discardNodeTemplate(places: ImagePlaces): Promise<void> {
   await rm(path.join(templateDirectory(places), 'digest'), { force: true });
   await removePath(templateDirectory(places));
-  // Releases before 2.3.0 kept the template of a restored cluster here.
-  await removePath(path.join(places.saved, '..', 'containerd'));
 }
 
 function damagedError(name: string): ClusterError {

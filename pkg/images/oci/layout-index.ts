@@ -99,7 +99,7 @@ export function imagesHash(images: readonly LayoutImage[]): string {
 
 /**
  * Returns the names of the images that the user loaded; the others are built in. The result is undefined if none were
- * loaded. It is empty if release 1.36.0 wrote the layout, in which case any image may be the user's.
+ * loaded.
  */
 export function loadedNames(layout: string): ReadonlySet<string> | undefined {
   const file = path.join(layout, 'loaded');

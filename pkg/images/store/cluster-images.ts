@@ -13,7 +13,6 @@ import {
   imageName,
   layoutImages,
   loadedAnnotation,
-  loadedNames,
   replacedAnnotation,
   type LayoutImage,
 } from '../oci/layout-index.ts';
@@ -71,9 +70,7 @@ export function lastByName(images: readonly LayoutImage[]): readonly LayoutImage
 
 /** A built-in image of the same name comes earlier in the layout. */
 export function loadedImages(layout: string): readonly LayoutImage[] {
-  const names = loadedNames(layout);
-  const isLoaded = (image: LayoutImage): boolean =>
-    image.annotations?.[loadedAnnotation] !== undefined || names?.has(imageName(image)) === true;
+  const isLoaded = (image: LayoutImage): boolean => image.annotations?.[loadedAnnotation] !== undefined;
   return lastByName(imagesIfPresent(layout).filter(isLoaded));
 }
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stateDirectory } from '../../e2e/cluster/cluster.ts';
 
-const sandboxRoot = path.join(stateDirectory, 'lab');
+const sandboxRoot = path.join(stateDirectory, 'sandbox');
 const read = (...parts: readonly string[]): string => readFileSync(path.join(...parts), 'utf8').trim();
 
 /** Returns the path through which this process can reach a node's root directory. */

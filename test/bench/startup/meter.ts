@@ -49,7 +49,7 @@ export class StartupMeter implements Meter {
   }
 
   get #cluster(): string {
-    return path.join(root, readFileSync(path.join(this.#stateDirectory, 'lab/cgroup'), 'utf8').trim());
+    return path.join(root, readFileSync(path.join(this.#stateDirectory, 'sandbox/cgroup'), 'utf8').trim());
   }
 
   cpuSeconds(): number {

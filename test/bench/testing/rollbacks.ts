@@ -107,7 +107,7 @@ export async function compareWithReset(flags: readonly string[], resetCheckout: 
 export function measureSeries(flags: readonly string[], count: number): Promise<void> {
   return withPreparedCluster('.', flags, async (cluster, client) => {
     await cluster.run(['checkpoint', 'bench']);
-    const disks = path.join(path.dirname(cluster.kubeconfig), 'lab/nodes');
+    const disks = path.join(path.dirname(cluster.kubeconfig), 'sandbox/nodes');
     const times = [];
     const cpuTimes = [];
     const memories = [];

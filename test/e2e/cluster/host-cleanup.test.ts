@@ -17,7 +17,7 @@ const driver = new NamespaceDriver({
   bundle: '',
   spec: completeSpec({}),
 });
-const root = path.join(stateDirectory, 'lab');
+const root = path.join(stateDirectory, 'sandbox');
 const port = 7643;
 const options = { encoding: 'utf8' } as const;
 /** The cluster has outbound access, so its host is a network namespace with nothing but a loopback interface. */

@@ -55,7 +55,7 @@ const ownerOf = (address: string): Promise<string> =>
   );
 
 const forwarded = (name: string): ForwardedPort | undefined =>
-  (JSON.parse(readFileSync(path.join(stateDirectory, 'lab/ports.json'), 'utf8')) as readonly ForwardedPort[]).find(
+  (JSON.parse(readFileSync(path.join(stateDirectory, 'sandbox/ports.json'), 'utf8')) as readonly ForwardedPort[]).find(
     (row) => row.service === `${namespace}/${name}` && row.kind === 'LoadBalancer',
   );
 

@@ -138,7 +138,7 @@ test('objects, volumes and credentials survive a stop and a start', async () => 
 test('after its process is killed, a new one resumes from the saved state, and pods keep running', async () => {
   const before = await restarts();
   await kubectl('create', 'configmap', 'kept');
-  const written = path.join(state, 'lab/nodes/m-k8s/var-lib/coxswain/state.tar');
+  const written = path.join(state, 'sandbox/nodes/m-k8s/var-lib/coxswain/state.tar');
   const objects = () => gunzipSync(execFileSync('tar', ['-xOf', written, 'objects.json.gz'], { maxBuffer: 2 ** 26 }));
   await eventually('the ConfigMap is on the disk', async () => objects().includes('"name":"kept"'), Boolean);
   must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'pkill', '-KILL', '-x', 'single-node');
@@ -179,7 +179,7 @@ test('the library starts a cluster from a snapshot, and disposes of it', async (
     const there = kubectlOf(own);
     expect(await there('get', 'deployment', 'keeper', '-o', 'jsonpath={.status.readyReplicas}')).toBe('1');
   }
-  expect(existsSync(path.join(own, 'lab'))).toBe(false);
+  expect(existsSync(path.join(own, 'sandbox'))).toBe(false);
 });
 
 test('a cluster cannot be converted between kubeadm and quick', () => {

@@ -95,7 +95,7 @@ testWithContainerd('a pod with a user namespace sees the same files, with one la
 });
 
 testWithContainerd('a layer is stored once, and freed when the last node has removed it', async () => {
-  const storedLayers = async (): Promise<readonly string[]> => readdirSync(path.join(stateDirectory, 'lab/layers'));
+  const storedLayers = async (): Promise<readonly string[]> => readdirSync(path.join(stateDirectory, 'sandbox/layers'));
   const before = await storedLayers();
   // The state directory keeps the images that an earlier run has loaded, so these layers must be new.
   await load('freed:1', sampleImage('freed', { below: [sampleLayer({ freed: randomUUID() })] }));

@@ -56,7 +56,7 @@ afterAll(async () => {
   await apply(manifest);
   const before = containers(await readyPods('app=kept', 2));
   const own = await version();
-  const disk = path.join(repository, '.coxswain/lab/nodes', node, 'var-lib');
+  const disk = path.join(repository, '.coxswain/sandbox/nodes', node, 'var-lib');
   await rm(path.join(disk, path.basename(program)), { force: true });
   await copyFile(upstream, path.join(disk, path.basename(program)));
 

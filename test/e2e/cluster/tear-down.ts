@@ -9,7 +9,7 @@ function output(program: string, ...args: readonly string[]): string {
 
 /** Returns the processes, mounts, cgroups, interfaces and listening ports that a deleted cluster left on the host. */
 function leftovers(cgroup: string, port: number): readonly string[] {
-  const sandboxRoot = `${stateDirectory}/lab`;
+  const sandboxRoot = `${stateDirectory}/sandbox`;
   const processes = output('ps', '-eo', 'pid,args')
     .split('\n')
     .filter((line) => line.includes(sandboxRoot) && !line.includes('ps -eo'));
@@ -30,7 +30,7 @@ function leftovers(cgroup: string, port: number): readonly string[] {
 
 export default function tearDown(): void {
   if (process.env['KEEP_CLUSTER'] === '1') return;
-  const file = path.join(stateDirectory, 'lab', 'cgroup');
+  const file = path.join(stateDirectory, 'sandbox', 'cgroup');
   const cgroup = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
   const port = driver.hostPort;
   const args = ['dist/coxswain.cjs', 'cluster', 'down', `--state-dir=${stateDirectory}`];

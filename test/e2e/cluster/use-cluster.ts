@@ -26,7 +26,7 @@ function recordCondition(condition: Condition): void {
 
 /** Links the commands on a new node's disk as `update-alternatives` would, so that the tests cover both back ends. */
 function selectLegacyIptables(node: string): void {
-  const sandboxRoot = path.join(stateDirectory, 'lab');
+  const sandboxRoot = path.join(stateDirectory, 'sandbox');
   const sbin = path.join(sandboxRoot, 'nodes', node, 'disk/%/upper/usr/sbin');
   mkdirSync(sbin, { recursive: true });
   // The driver recognizes its directory by this file.

@@ -10,7 +10,7 @@ cd "$(dirname "$(readlink -f "$0")")/../../.."
 npx tsx test/e2e/cri/unpack-docker.ts .cache/cri/cache
 # A node can read the checkout only if its state directory is in it.
 rootfs=$(readlink -f .coxswain/cache/rootfs) state=$(mktemp -d "$PWD/.cache/cri/XXXXXX")
-work=$state/lab; mkdir "$work" "$state/cache"; ln -s "$rootfs" "$state/cache/rootfs"
+work=$state/sandbox; mkdir "$work" "$state/cache"; ln -s "$rootfs" "$state/cache/rootfs"
 sandbox() { node --import tsx test/support/sandbox.ts "$1" "$work" "${@:2}"; }
 trap 'sandbox stop; rm -rf "$state"' EXIT
 trap 'exit 143' TERM INT

@@ -60,5 +60,5 @@ test('"make down" deletes the cluster', async () => {
   const server = await kubectl(original, 'config view -o jsonpath={.clusters[0].cluster.server}');
   await make('down');
   await expect(fetch(server)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
-  expect(existsSync(path.join(original, 'lab/nodes'))).toBe(false);
+  expect(existsSync(path.join(original, 'sandbox/nodes'))).toBe(false);
 });

@@ -23,9 +23,9 @@ touch "$XDG_STATE_HOME/src/file"
 coxswain shell m-k8s ls /src
 
 cd "$XDG_STATE_HOME/coxswain/clusters"
-mkdir -p copy/lab
+mkdir -p copy/sandbox
 cp a/coxswain-cluster.json copy/
-find a/lab -maxdepth 1 -type f -exec cp {} copy/lab/ \\;
+find a/sandbox -maxdepth 1 -type f -exec cp {} copy/sandbox/ \\;
 coxswain delete copy > /dev/null
 coxswain kubectl get nodes -o name`;
 

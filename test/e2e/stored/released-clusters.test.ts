@@ -94,7 +94,7 @@ test.each([
       ),
     );
     // Seven control-plane certificates, four kubeconfigs and three kubelets.
-    expect(await expireCertificates(path.join(stateDirectory, 'lab/nodes'))).toBe(14);
+    expect(await expireCertificates(path.join(stateDirectory, 'sandbox/nodes'))).toBe(14);
   }
   let output = '';
   cluster = await startCluster({

@@ -7,7 +7,8 @@ import { toolboxFor } from '../../../pkg/host/toolbox.ts';
 import { linkLayerCommand } from '../../../pkg/images/shared-layers/layer-commands.ts';
 import { removeUnusedLayers, sharedLayerId, snapshotsInRoot } from '../../../pkg/images/shared-layers/layer-store.ts';
 import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
-import { convertLinkedLayers } from '../../../pkg/cluster/migration/linked-layers.ts';
+import { convertLinkedLayers } from '../../../pkg/cluster/migrations/0006-linked-layers.ts';
+import { migrationContext } from '../../../pkg/cluster/testing/migration-context.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));
 jest.setTimeout(300_000);
@@ -32,7 +33,7 @@ function shell(script: string): void {
 async function convertNodes(): Promise<void> {
   const state = temporaryDirectory('linked layers ');
   await linkTestRootfs(state);
-  sandbox = path.join(state, 'lab');
+  sandbox = path.join(state, 'sandbox');
   for (const node of ['a', 'b']) mkdirSync(snapshots(node), { recursive: true });
   shell(`
     mkdir -p "$a/1/fs/etc" cached/fs "$a/3/fs"
@@ -45,7 +46,7 @@ async function convertNodes(): Promise<void> {
     cp -al cached "$b/2"
     echo pulled > "$a/3/fs/first"
     ln "$a/3/fs/first" "$a/3/fs/second"`);
-  await convertLinkedLayers(sandbox, () => undefined);
+  await convertLinkedLayers.migrate?.(migrationContext(state));
 }
 
 test('layers that release 2.3.0 has linked are stored once, with the link counts of their images', async () => {

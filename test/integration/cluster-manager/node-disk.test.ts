@@ -13,6 +13,7 @@ import { sandboxPathsOf } from '../../../pkg/host/sandbox-process.ts';
 import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
 import { installScripts } from '../../../pkg/cluster/drivers/namespaces/node-programs.ts';
 import { sandboxFiles } from '../../../pkg/cluster-model/state/layout.ts';
+import { migrateDisks } from '../../../pkg/cluster/migrations/run-migrations.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));
 
@@ -38,10 +39,11 @@ function write(name: string, text: string): void {
 
 beforeAll(async () => {
   await linkTestRootfs(stateDirectory);
-  for (const name of ['lab/hosts', 'lab/host-port', 'source/file', 'fixed/file', 'single']) write(name, '\n');
+  for (const name of ['sandbox/hosts', 'sandbox/host-port', 'source/file', 'fixed/file', 'single']) write(name, '\n');
   // As release 1.36.0 left them on a host with a separate /tmp, and with outbound access.
-  write('lab/nodes/w1-k8s/disk/%tmp/upper/earlier', 'tmp');
-  write('lab/nodes/w1-k8s/home/earlier', 'home');
+  write('sandbox/nodes/w1-k8s/disk/%tmp/upper/earlier', 'tmp');
+  write('sandbox/nodes/w1-k8s/home/earlier', 'home');
+  await migrateDisks(sandboxFiles.nodes.pathIn(paths.root));
   await sandboxFiles.mounts.write(paths.root, [
     { hostPath: inState('source'), nodePath: '/src', readOnly: false },
     { hostPath: inState('fixed'), nodePath: '/mnt/read only', readOnly: true },

@@ -17,7 +17,7 @@ testWith(rootUser, namespacesDriver, installed('tini-static'))(
   "a disconnected node's link stays down until it is reconnected",
   async () => {
     const stateDirectory = temporaryDirectory('lab-link-');
-    const root = path.join(stateDirectory, 'lab');
+    const root = path.join(stateDirectory, 'sandbox');
     mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
     const paths = sandboxPathsOf(stateDirectory);
     const node = new NamespaceNode({ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }, paths, () =>

@@ -31,7 +31,7 @@ test('a user without capabilities can release the mounts of a process in their u
   const dropped = isRoot() ? ['--bounding-set=-all,+setfcap', '--inh-caps=-all'] : [];
   const args = [
     path.join(__dirname, '../../../pkg/cluster/drivers/namespaces/release-mounts.ts'),
-    path.join(directory, 'lab'),
+    path.join(directory, 'sandbox'),
     disk,
   ];
   const output = await mustRun('setpriv', [...dropped, process.execPath, '--import=tsx', '-e', script, ...args]);
@@ -50,7 +50,7 @@ test("a process without its own mount namespace leaves the host's file systems m
   mkdirSync(disk);
   const args = [
     path.join(__dirname, '../../../pkg/cluster/drivers/namespaces/release-mounts.ts'),
-    path.join(directory, 'without-tools/lab'),
+    path.join(directory, 'without-tools/sandbox'),
     disk,
   ];
   const command = [process.execPath, '--import=tsx', '-e', inOwnNamespace, ...args];

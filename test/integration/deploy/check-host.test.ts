@@ -36,7 +36,7 @@ testWith(rootUser, namespacesDriver)('reports a port that is in use, unless the 
   const portInUse = /^1 failed: API port \d+ is in use.*\nfix: .*PORT=7443/s;
   expect(check()).toMatch(portInUse);
   // The state files survive a reboot, after which another process may hold the port.
-  const sandboxRoot = path.join(state, 'lab');
+  const sandboxRoot = path.join(state, 'sandbox');
   mkdirSync(sandboxRoot);
   writeFileSync(path.join(sandboxRoot, 'host-port'), String(port));
   expect(check()).toMatch(portInUse);

@@ -100,12 +100,12 @@ testWith(rootUser, namespacesDriver, hostFeature('cgroup v2', unified !== undefi
   async () => {
     const work = temporaryDirectory('cgroups-');
     await linkTestRootfs(work);
-    mkdirSync(path.join(work, 'lab'));
+    mkdirSync(path.join(work, 'sandbox'));
     const group = path.join(unified ?? '', path.basename(work));
     try {
       const { stdout, stderr } = spawnSync(
         'bash',
-        ['-c', unifiedSandbox, `${work}/lab`, path.join(repository, 'deploy/node'), group],
+        ['-c', unifiedSandbox, `${work}/sandbox`, path.join(repository, 'deploy/node'), group],
         {
           cwd: repository,
           timeout: 240_000,

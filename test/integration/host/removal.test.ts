@@ -28,9 +28,9 @@ const firstSeed = Number(process.env['SEED'] ?? 1);
 const seeds = Number(process.env['SEEDS'] ?? sweepSize({ quick: 15, full: 60 }));
 const ours = 'written by the cluster';
 const clusterFiles = [
-  'lab/host-port',
-  'lab/nodes/m-k8s/srv/data',
-  'lab/saved/disks',
+  'sandbox/host-port',
+  'sandbox/nodes/m-k8s/srv/data',
+  'sandbox/saved/disks',
   'bin/coxswain.cjs',
   'cache/debs/a',
 ];
@@ -92,7 +92,7 @@ async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<
       ?.containers.set(`node-${stateDirectory.at(-1)}`, engine.label);
   } else {
     for (const name of clusterFiles) write(path.join(stateDirectory, name), ours);
-    write(path.join(stateDirectory, 'lab/machines.json'), JSON.stringify(plannedNodes(spec)));
+    write(path.join(stateDirectory, 'sandbox/nodes.json'), JSON.stringify(plannedNodes(spec)));
   }
   const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
   const cluster = {
@@ -107,7 +107,7 @@ function hostWith(afterStart = (): void => undefined) {
     const backend = await openBackend(context);
     backend.start = async ({ plan }) => {
       if (plan === 'reset')
-        await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
+        await resetDisks(path.join(context.stateDirectory, 'sandbox'), async () => {}, context.host.progress);
       await bringUp(context);
       afterStart();
       return startedCluster(context);
@@ -165,7 +165,7 @@ class Layout {
       const inside = path.join(path.dirname(this.pick(...present) ?? path.join(directory, 'a')), `entry ${count}`);
       const kind = this.pick('beside', 'beside', 'nested', 'link', 'link', 'mount');
       if (kind === 'beside')
-        this.canary(path.join(directory, this.pick('', 'lab', 'bin', 'cache'), `backup-${count}.tar`));
+        this.canary(path.join(directory, this.pick('', 'sandbox', 'bin', 'cache'), `backup-${count}.tar`));
       if (kind === 'nested') for (const name of clusterFiles) this.canary(path.join(directory, 'second', name));
       if (kind === 'link') fs.symlinkSync(this.#outside(), inside);
       if (kind !== 'mount' || !canMount) continue;
@@ -183,7 +183,8 @@ test.each(Array.from({ length: seeds }, (_, index) => firstSeed + index))('layou
   const command = layout.pick('delete', 'delete', 'purge', 'failed create', 'reset');
   const clusters = new NamedClusters(hostWith());
   const [directory, cache] = [clusters.directoryOf('a'), path.join(root, 'cache/coxswain')];
-  for (const each of [path.dirname(directory), directory, path.join(directory, 'lab'), cache]) layout.maybeLink(each);
+  for (const each of [path.dirname(directory), directory, path.join(directory, 'sandbox'), cache])
+    layout.maybeLink(each);
   layout.canary(path.join(clusters.directoryOf('plans'), 'todo'));
   for (const name of cacheFiles) write(path.join(cache, name), ours);
   layout.clutter(cache, cacheFiles);

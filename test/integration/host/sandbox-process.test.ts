@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { rangesOf } from '../../../pkg/cluster-model/config/address-ranges.ts';
 import { bootSandbox } from '../../../pkg/cluster/drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
-import { migrateRecord, recordOfSandbox } from '../../../pkg/cluster/migration/records.ts';
+import { completeRecord, recordOfSandbox } from '../../../pkg/cluster/migrations/records.ts';
 import { sandboxPid, nodePids, uplinkPid } from '../../../pkg/host/sandbox-process.ts';
 import { completeSpec, plannedNodes } from '../../../pkg/cluster-model/settings/resolve.ts';
 
@@ -29,7 +29,7 @@ const isAlive = (pid: number): boolean =>
 
 beforeEach(() => {
   stateDirectory = temporaryDirectory('lab-process-');
-  root = path.join(stateDirectory, 'lab');
+  root = path.join(stateDirectory, 'sandbox');
   mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
 });
 afterEach(() => {
@@ -46,8 +46,8 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
   const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) });
   expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
-  writeFileSync(path.join(root, 'machines.json'), JSON.stringify(plannedNodes({})));
-  const { spec } = migrateRecord(stateDirectory, must(recordOfSandbox(stateDirectory), 'the directory has nodes'));
+  writeFileSync(path.join(root, 'nodes.json'), JSON.stringify(plannedNodes({})));
+  const { spec } = completeRecord(stateDirectory, must(recordOfSandbox(stateDirectory), 'the directory has nodes'));
   expect(spec.apiPort).toBe(7443); // The previous port is kept.
   await driver.down({ purge: false });
   expect([first, uplink].map(isAlive)).toEqual([true, true]);

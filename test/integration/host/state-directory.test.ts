@@ -22,8 +22,8 @@ beforeEach(() => {
 
 const tools = readdirSync(path.join(deployDirectory, 'node/tools')).map((name) => `bin/${name}`);
 const clusterFiles = [
-  ...['lab/host-port', 'lab/nodes/m-k8s/pid', 'lab/saved/disks', 'lab/begun.json'],
-  ...['lab/quick.json', 'lab/nodes.former/w1-k8s/pid'],
+  ...['sandbox/host-port', 'sandbox/nodes/m-k8s/pid', 'sandbox/saved/disks', 'sandbox/begun.json'],
+  ...['sandbox/quick.json', 'sandbox/nodes.former/w1-k8s/pid'],
   ...['bin/coxswain.cjs', 'bin/docker', 'cache/debs/a.deb', ...tools],
 ];
 
@@ -42,7 +42,7 @@ test("leftovers from an earlier release's purge do not block a new cluster", asy
 });
 
 test("a purge removes only the cluster's files from a shared directory", async () => {
-  const kept = ['thesis.tex', 'bin/backup', 'cache/photos/1.jpg', 'lab/notes.txt'];
+  const kept = ['thesis.tex', 'bin/backup', 'cache/photos/1.jpg', 'sandbox/notes.txt'];
   for (const file of [...clusterFiles, ...kept]) write(file);
   write('kubeconfig', 'server: https://k8s.example.com:6443\nuser: kubernetes-admin\n');
   await purge();
@@ -54,14 +54,14 @@ test("a purge removes only the cluster's files from a shared directory", async (
 
 test("the user's directories are neither written to nor removed, whatever they contain", async () => {
   write('bin/docker', 'my own');
-  write('lab/nodes/1', 'a measurement');
-  for (const folder of ['bin', 'lab'] as const)
-    await expect(claimDirectories(home, 'cache', folder === 'lab' ? 'sandbox' : folder)).rejects.toMatchObject({
+  write('sandbox/nodes/1', 'a measurement');
+  for (const folder of ['bin', 'sandbox'] as const)
+    await expect(claimDirectories(home, 'cache', folder === 'sandbox' ? 'sandbox' : folder)).rejects.toMatchObject({
       message: expect.stringContaining(`${home}/${folder} contains files that do not belong to the cluster`) as string,
     });
   await purge();
   expect(readFileSync(path.join(home, 'bin/docker'), 'utf8')).toBe('my own');
-  expect(existsSync(path.join(home, 'lab/nodes/1'))).toBe(true);
+  expect(existsSync(path.join(home, 'sandbox/nodes/1'))).toBe(true);
 });
 
 test('kubeconfigs that "up" wrote are distinguished from those of other clusters', () => {

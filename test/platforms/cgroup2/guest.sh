@@ -8,19 +8,19 @@ say() { read -r up _ < /proc/uptime; printf '  %s %-60s %6.0f s\n' "$1" "$2" "$u
 step() { # step TITLE COMMAND...: ends the test if the command fails
   local title=$1; shift
   if "$@" 2>&1 | tee /tmp/step.log | grep '^ *\(ok\|!!\|failed:\) '; [ "${PIPESTATUS[0]}" = 0 ]; then say ok "$title"; return; fi
-  say '!!' "$title"; tail -40 /tmp/step.log; tail -n 20 {.coxswain,/srv/dev/state}/lab/nodes/*/var-log/*.log 2> /dev/null; finish
+  say '!!' "$title"; tail -40 /tmp/step.log; tail -n 20 {.coxswain,/srv/dev/state}/sandbox/nodes/*/var-log/*.log 2> /dev/null; finish
 }
 finish() { sync; if [ -d /run/systemd/system ]; then systemctl poweroff -ff; else exit; fi; }
 coxswain() { node dist/coxswain/start.cjs "$@"; }
 
 unified_alone() { [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; }
-in_sandbox() { nsenter -t "$(< /srv/lab/pid)" -m -n -p -u -i -- "$@"; }
-on_bare_node() { in_sandbox nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
-sandbox() { node dist/sandbox.cjs "$1" /srv/lab "${@:2}"; }
+in_sandbox() { nsenter -t "$(< /srv/sandbox/pid)" -m -n -p -u -i -- "$@"; }
+on_bare_node() { in_sandbox nsenter -t "$(< /srv/sandbox/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
+sandbox() { node dist/sandbox.cjs "$1" /srv/sandbox "${@:2}"; }
 boot_node() { sandbox boot-node m-k8s 192.168.1.10 "$@"; }
 start_bare_node() {
-  mkdir -p /srv/lab/nodes/m-k8s/var-lib; touch /srv/lab/hosts
-  cp -a .coxswain/cache/containerd/root /srv/lab/nodes/m-k8s/var-lib/containerd
+  mkdir -p /srv/sandbox/nodes/m-k8s/var-lib; touch /srv/sandbox/hosts
+  cp -a .coxswain/cache/containerd/root /srv/sandbox/nodes/m-k8s/var-lib/containerd
   sandbox start && boot_node containerd
 }
 one_container() {
@@ -31,12 +31,12 @@ one_container() {
   [ "$(< "$folder/memory.max")" = 67108864 ] && [ -n "$(< "$folder/cgroup.procs")" ]
 }
 boot_again() {
-  local pid; pid=$(< /srv/lab/nodes/m-k8s/pid)
+  local pid; pid=$(< /srv/sandbox/nodes/m-k8s/pid)
   in_sandbox kill -KILL "$pid"; while in_sandbox test -e "/proc/$pid"; do sleep 0.1; done
   boot_node && on_bare_node true
 }
 remove_sandbox() {
-  sandbox stop; rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
+  sandbox stop; rm -rf /srv/sandbox; ! ls -d /sys/fs/cgroup/coxswain-lab.*
 }
 # Each attempt resumes the previous one. The guest has one CPU and slow system calls, so a start can time out.
 up() { for _ in 1 2 3; do coxswain cluster up --has-images --workers=0 && return; done; return 1; }
@@ -119,7 +119,7 @@ reaches_service() {
     kubectl wait pod/client --for='jsonpath={.status.phase}=Succeeded' --timeout=3m
 }
 down_for_user() {
-  as_user down --purge && [ ! -e /srv/dev/state/lab ] || return 1
+  as_user down --purge && [ ! -e /srv/dev/state/sandbox ] || return 1
   for _ in $(seq 100); do [ -n "$(find /sys/fs/cgroup -name 'coxswain-lab.*')" ] || return 0; sleep 0.1; done
   return 1
 }

@@ -46,4 +46,4 @@ echo "takes $(du -sm . | cut -f1) MB"
 # This shell is the host's PID 1, and lists processes without starting one.
 left=(/proc/[0-9]*)
 [ "${left[*]}" = "/proc/$$" ] || { echo "error: \"make down\" left these running: $(cat "${left[@]/%//cmdline}" | tr '\0' ' ')"; exit 1; }
-[ ! -e .coxswain/lab ] || { echo 'error: "make down" left .coxswain/lab'; exit 1; }
+[ ! -e .coxswain/sandbox ] || { echo 'error: "make down" left .coxswain/sandbox'; exit 1; }

@@ -13,7 +13,7 @@ import { kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
 import { parseOptions } from '../../../pkg/base/options.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
-import { migrateRecord } from '../../../pkg/cluster/migration/records.ts';
+import { completeRecord } from '../../../pkg/cluster/migrations/records.ts';
 import { quickFlags, specOfQuickFlags } from '../../../pkg/cluster-model/settings/quick-flags.ts';
 import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
 import { fakeBackend, quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
@@ -69,7 +69,7 @@ test('a quick cluster whose flags name no version runs 1.36', async () => {
 
 test('a cluster whose record names no version runs 1.36', () => {
   const record = { version: 1, spec: { driver: 'docker' }, isComplete: true } as const;
-  expect(migrateRecord(directory, record).spec.kubernetesVersion).toBe('1.36');
+  expect(completeRecord(directory, record).spec.kubernetesVersion).toBe('1.36');
 });
 
 test.each(['--from', '--state'])('a node that starts with %s has the version of the file', async (flag) => {

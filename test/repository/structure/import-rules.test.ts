@@ -9,9 +9,9 @@ test.each([
   ['pkg/kubelet/pod/a.ts', 'pkg/kubelet/work/a.ts', 'pkg/kubelet/pod is below pkg/kubelet/work'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/a.ts', 'pkg/kubelet/work is below pkg/kubelet'],
   [
-    'pkg/cluster/migration/docker/a.ts',
+    'pkg/cluster/migrations/docker/a.ts',
     'pkg/cluster/drivers/docker/a.ts',
-    'pkg/cluster/migration is below pkg/cluster/drivers/docker',
+    'pkg/cluster/migrations is below pkg/cluster/drivers/docker',
   ],
   ['pkg/unlisted/a.ts', 'pkg/base/a.ts', 'the file belongs to no package'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/pod/a.ts', undefined],

@@ -53,7 +53,7 @@ function entryOf(file) {
     .split('/')
     .map(finalName);
   if (first === '.cache') return `~/.cache/${third ?? ''}`;
-  if (second !== undefined && ['lab', 'cache'].includes(first)) return `${first}/${second}`;
+  if (second !== undefined && ['sandbox', 'cache'].includes(first)) return `${first}/${second}`;
   return path.dirname(file) === home ? `~/${first}` : first;
 }
 

@@ -90,15 +90,15 @@ export function clusterCache(user: User): Promise<Cases> {
 }
 
 /** A start writes these again, and none of them says which cluster this is or which processes it has. */
-const stateBatch = /^(?!coxswain-cluster|cache|lab\/(machines|quick|host-port|cgroup)|.*\bpid$)/;
+const stateBatch = /^(?!coxswain-cluster|cache|sandbox\/(nodes\.json|quick|host-port|cgroup)|.*\bpid$)/;
 
 /** `list`, `stop --force` and `delete` work with any one file damaged, and `start` works or names that file. */
 export async function stateFiles(user: User): Promise<Cases> {
   await user.provide('quick');
   const patterns = [
     '[^/]+',
-    'lab/[^/]+',
-    'lab/nodes/m-k8s/[^/]+',
+    'sandbox/[^/]+',
+    'sandbox/nodes/m-k8s/[^/]+',
     'bin/coxswain(.cjs)?',
     'bin/scripts/(join|launch).sh',
   ];
@@ -199,7 +199,7 @@ export function surroundings(user: User): Promise<Cases> {
     'uplink killed': killed('uplink', 'the uplink process'),
     async "node's PID file lost"() {
       await user.provide('quick');
-      await laptop.root(`rm ${state}/lab/nodes/m-k8s/pid`);
+      await laptop.root(`rm ${state}/sandbox/nodes/m-k8s/pid`);
       await user.startWithData();
       expect((await laptop.run(['pgrep', '-c', 'tini-static'])).output).toBe('2');
     },

@@ -29,6 +29,6 @@ export async function unpackedImages(user: User, cluster: string): Promise<Reado
         [ ! -f "$snapshot/fs/id" ] || awk 1 "$snapshot/fs/id"
       done | sort)
     done`;
-  const lines = (await user.laptop.root(script, `${clustersDirectory}/${cluster}/lab/nodes`)).trim().split('\n');
+  const lines = (await user.laptop.root(script, `${clustersDirectory}/${cluster}/sandbox/nodes`)).trim().split('\n');
   return Object.fromEntries(lines.map((line) => line.split(' ')).map(([node = '', ...texts]) => [node, texts]));
 }

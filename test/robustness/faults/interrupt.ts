@@ -40,7 +40,7 @@ async function record(user: User, group: string, command: Command): Promise<Reco
 }
 
 /** The points at which a command writes to a node's disk, or lets the node do so. */
-const nodePoints = /^(node#|lab\/nodes#|kubeadm |run (?!rm#|tar#))/;
+const nodePoints = /^(node#|sandbox\/nodes#|kubeadm |run (?!rm#|tar#))/;
 
 /** A running node writes all the time, so the last of the command's writes stands for the contents of its disk. */
 function describeNodes(points: readonly string[], point: string): string {

@@ -27,7 +27,7 @@ const commandMsMax = 180_000;
 /** Nothing reads these, or only a process that a power cut ends. */
 const ignoredFiles = '.*/(\\.commit|\\.kube|kubectl-cache|[^/]*\\.log|\\.coxswain-lock-[^/]*|\\.[^/]*-[0-9]+\\.tmp)';
 /** Each boot writes new PIDs, ports and keys to these. */
-const bootFiles = '.*/lab/(pid|cgroup|registry\\.json|page\\.json|nodes/.*/certs\\.d/_default/hosts\\.toml)';
+const bootFiles = '.*/sandbox/(pid|cgroup|registry\\.json|dashboard\\.json|nodes/.*/certs\\.d/_default/hosts\\.toml)';
 
 /**
  * An ordinary user with subordinate IDs, without a network, whose home directory is an ext4 file system. A reboot
@@ -123,7 +123,7 @@ export class Laptop {
       `find home -regextype egrep -regex "$1" -prune -o ! -type f -printf '%p %y %m %U %l\\n' -o -regex "$2" -print \\
         -o ! -newer home/.age -printf '%p %m %U %s %T@\\n' -o -printf '%p %m %U\\n' -fprint0 newer > listing
       xargs -0 -r cksum < newer >> listing; LC_ALL=C sort listing | sha256sum | head -c 16`,
-      nodeDisks === 'with disks' ? ignoredFiles : `${ignoredFiles}|.*/lab/nodes/[^/]*/.*`,
+      nodeDisks === 'with disks' ? ignoredFiles : `${ignoredFiles}|.*/sandbox/nodes/[^/]*/.*`,
       bootFiles,
     );
   }

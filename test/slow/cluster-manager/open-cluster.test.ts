@@ -43,7 +43,7 @@ async function save(diskBytes = 4096): Promise<void> {
 
 async function open(state = 'state'): Promise<string> {
   await openCluster(file, path.join(work, state), 6443, progress);
-  return path.join(work, state, 'lab/nodes/m-k8s');
+  return path.join(work, state, 'sandbox/nodes/m-k8s');
 }
 
 async function contentOf(root: string): Promise<readonly string[]> {
@@ -95,7 +95,7 @@ test.each([
   await expect(rejectHostLinks(node)).rejects.toThrow(`${name} is a symbolic link`);
   await save();
   await expect(open()).rejects.toMatchObject({ code: 'bad-file', message: expect.stringContaining(name) as string });
-  expect(fs.readdirSync(path.join(work, 'state/lab'))).toEqual(['host-port']);
+  expect(fs.readdirSync(path.join(work, 'state/sandbox'))).toEqual(['host-port']);
 });
 
 test('rejects a link among the images, and a header with a negative size', async () => {
@@ -141,7 +141,7 @@ test('a save in which any I/O call fails leaves a complete file and no temporary
 test('a restore that is repeated after any failed I/O call gives the same cluster', async () => {
   fs.writeFileSync(path.join(node, 'data'), 'kept');
   await save();
-  const sandboxOf = async (state: string): Promise<readonly string[]> => contentOf(path.join(work, state, 'lab'));
+  const sandboxOf = async (state: string): Promise<readonly string[]> => contentOf(path.join(work, state, 'sandbox'));
   await open();
   for (let failedCall = 0; ; failedCall++) {
     const life = new FaultyRun(work, { failedCall });

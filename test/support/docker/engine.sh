@@ -9,10 +9,10 @@ usage() { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
 [ $# -ge 2 ] || usage
 verb=$1 work=$(readlink -m "$2"); shift 2
 fail() { printf 'engine: %s\n' "$1" >&2; exit 1; }
-sandbox() { (cd "$repository" && node --import tsx test/support/sandbox.ts "$1" "$work/lab"); }
-is_running() { grep -qF "/$(cat "$work/lab/cgroup")" "/proc/$(cat "$work/lab/pid")/cgroup"; } 2> /dev/null
+sandbox() { (cd "$repository" && node --import tsx test/support/sandbox.ts "$1" "$work/sandbox"); }
+is_running() { grep -qF "/$(cat "$work/sandbox/cgroup")" "/proc/$(cat "$work/sandbox/pid")/cgroup"; } 2> /dev/null
 is_ready() { node "$here/ping.mjs" "$work/docker.sock" "$@"; }
-inside() { nsenter -t "$(cat "$work/lab/pid")" -m -n -p -u -i -- "$repository/deploy/node/join.sh" "$@"; }
+inside() { nsenter -t "$(cat "$work/sandbox/pid")" -m -n -p -u -i -- "$repository/deploy/node/join.sh" "$@"; }
 # COXSWAIN_CACHE overrides the repository's cache directory.
 programs() { "$repository/test/support/docker/fetch-docker.sh" "${COXSWAIN_CACHE:-$repository/.cache}"; }
 
@@ -37,6 +37,6 @@ in)
   inside "${@:-bash}" ;;
 stop)
   sandbox stop
-  rm -f "$work/lab/pid" "$work/docker.sock" ;;
+  rm -f "$work/sandbox/pid" "$work/docker.sock" ;;
 *) usage ;;
 esac

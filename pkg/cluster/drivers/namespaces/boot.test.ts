@@ -2,7 +2,6 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { unusableImages } from '../../../images/ctr-tables.ts';
-import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { encodeFstab, readCgroupLayout, systemMounts } from './mount-table.ts';
 import { persistentPaths } from '../../../cluster-model/state/node-disk.ts';
 
@@ -36,13 +35,6 @@ test('cgroup v1 hierarchies are mounted as on the host, and links between contro
   ]);
   create('cgroup.controllers');
   expect(readCgroupLayout(directory)).toEqual({ version: 'v2' });
-});
-
-test("a 1.36.0 node's additional disks are mounted, except for empty, linked and system directories", () => {
-  create('disk/%/upper/file', 'disk/%tmp/upper/file', 'disk/%boot/upper/', 'home/user/', 'root/');
-  create('disk/%usr/upper/bin/tool', 'disk/%usr/upper/local/bin/tool', 'disk/%usr/upper/local/etc/file');
-  symlinkSync('/etc', path.join(directory, 'disk/%usr/upper/link'));
-  expect(legacyDiskPaths(directory).map(({ nodePath }) => nodePath)).toEqual(['/tmp', '/usr/local/etc', '/home']);
 });
 
 test("a copy of the disks leaves out containerd's data, IP allocations and overlay work directories", () => {

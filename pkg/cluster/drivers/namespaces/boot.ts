@@ -16,7 +16,6 @@ import {
 import { currentRootfs } from '../../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../../host/atime-options.ts';
 import { layerStoreOnNode, provideLayerStore } from '../../../images/shared-layers/layer-store.ts';
-import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { delegationProblem } from '../../../host/cgroup-support.ts';
 import { lastingScope } from '../../../host/lingering.ts';
 import {
@@ -133,10 +132,10 @@ function interfaceAddresses(address: string, ranges: ClusterRanges): readonly st
 export async function bootSandbox(
   { root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>,
   { gateway, ranges }: SandboxAddresses,
-  mountSource = 'lab',
+  mountSource = 'sandbox',
 ): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
-  const log = sandboxLog(root, 'lab');
+  const log = sandboxLog(root, 'sandbox');
   // An earlier sandbox may be running without a PID file.
   await killSandbox(root);
   await sweepCgroups(sandboxCgroup(root));
@@ -231,7 +230,6 @@ async function writeBootFiles(
   const mounts = mountsOfNode(savedMounts(paths.root), name);
   requireMountSources({ mounts });
   const shared = [
-    ...legacyDiskPaths(directory),
     ...hostMountPaths([...moduleMounts(), ...mounts]),
     ...readOnlyPaths(enclosingClone(paths.root)),
     // Coxswain's own files come last, so that no other mount hides them.

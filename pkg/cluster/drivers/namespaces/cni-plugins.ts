@@ -3,7 +3,6 @@ import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { removePath } from '../../../host/removal.ts';
 import { linkOrCopy } from '../../../images/oci/oci-layout.ts';
-import { formerCniPlugins } from '../../migration/cni-plugins.ts';
 import { addPackages, type RootfsBuild } from '../../../rootfs/build-rootfs.ts';
 import { extraCniPlugins } from '../../../rootfs/unpack-packages.ts';
 import { binFiles } from '../../../cluster-model/state/layout.ts';
@@ -22,11 +21,10 @@ export async function provideCniPlugins(
   if (!config.extraCniPlugins) return removePath(directory).then(() => []);
   if (!(await isIntact(directory))) {
     const unpacked = `${directory}.new`;
-    const former = formerCniPlugins(build.cache);
-    if (former === undefined) await addPackages('rootfs', unpacked, build, 'containernetworking-plugins');
+    await addPackages('rootfs', unpacked, build, 'containernetworking-plugins');
     makeReadableDirectory(directory);
     for (const name of extraCniPlugins)
-      await linkOrCopy(path.join(former ?? path.join(unpacked, inPackage), name), path.join(directory, name));
+      await linkOrCopy(path.join(unpacked, inPackage, name), path.join(directory, name));
     await recordContents(directory);
     await removePath(unpacked);
   }

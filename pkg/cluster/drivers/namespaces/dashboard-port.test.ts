@@ -27,7 +27,7 @@ test('the dashboard keeps its address when the cluster restarts', async () => {
   const server = await listen();
   const address = dashboardUrl(directory);
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/#token=[-\w]{32}$/);
-  expect(statSync(path.join(directory, 'page.json')).mode & 0o777).toBe(0o600);
+  expect(statSync(path.join(directory, 'dashboard.json')).mode & 0o777).toBe(0o600);
   await new Promise((resolve) => server.close(resolve));
   await listen();
   expect(dashboardUrl(directory)).toBe(address);
@@ -43,8 +43,8 @@ test('the dashboard moves to another port if its port is taken, and keeps its to
 });
 
 test('there is no address if the state file is unreadable', () => {
-  writeFileSync(path.join(directory, 'page.json'), '{');
-  chmodSync(path.join(directory, 'page.json'), 0o600);
+  writeFileSync(path.join(directory, 'dashboard.json'), '{');
+  chmodSync(path.join(directory, 'dashboard.json'), 0o600);
   expect(dashboardUrl(directory)).toBeUndefined();
 });
 

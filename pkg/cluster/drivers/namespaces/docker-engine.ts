@@ -32,7 +32,7 @@ export async function installDocker(build: RootfsBuild, bin: string): Promise<vo
     await removePath(`${programs}.new`);
     await addPackages('docker', `${programs}.new`, build);
     await recordContents(`${programs}.new`);
-    // Running nodes have a mount of a tree that release 2.1.0 or older unpacked.
+    // Running nodes have a mount of the damaged tree.
     if (existsSync(programs)) await rename(programs, `${programs}.former-${process.pid}`);
     await rename(`${programs}.new`, programs);
   }

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import { errorMessage } from '../../../base/errors.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../../cluster-model/config/cluster-settings.ts';
@@ -18,7 +17,6 @@ import {
   requireUnmounted,
 } from '../../../host/removal.ts';
 import { claimDirectories } from '../../../host/state-directory.ts';
-import { convertLinkedLayers } from '../../migration/linked-layers.ts';
 import { buildRootfs } from '../../../rootfs/build-rootfs.ts';
 import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../../host/rootfs.ts';
 import { keepSharedCache } from '../../../rootfs/shared-cache.ts';
@@ -43,21 +41,14 @@ import { checkedMounts, savedMounts } from './host-mounts.ts';
 import { gatewayRegistryPort } from '../../../host-network/uplink/registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
-import {
-  nodePids,
-  sandboxHasCgroups,
-  sandboxPid,
-  type SandboxPaths,
-  sandboxPathsOf,
-} from '../../../host/sandbox-process.ts';
+import { sandboxHasCgroups, sandboxPid, type SandboxPaths, sandboxPathsOf } from '../../../host/sandbox-process.ts';
 import { containerd, prepareBoot, replaceService } from './services.ts';
 import { isRoot } from '../../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../../cluster-model/config/quick-node.ts';
-import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../../cluster-model/state/layout.ts';
+import { sandboxFiles, cacheOf, nodeDirectory } from '../../../cluster-model/state/layout.ts';
 import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
-import { usesHostTools } from '../../migration/running-sandbox.ts';
 import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
-import { hasCurrentBootScripts, installScripts, installCommands, installServiceCommands } from './node-programs.ts';
+import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
 import { updateTunnel } from '../../../host-network/tunnel/tunnel.ts';
@@ -191,9 +182,6 @@ export class NamespaceDriver implements NodeDriver {
     };
     const { quick } = this;
     const prepare = async (disk: string, spec: NodeSpec): Promise<readonly NodeService[]> => {
-      // A single node can be started in a sandbox that release 2.4.0 or earlier has booted.
-      if (!hasCurrentBootScripts(this.#paths, this.#options.deployDirectory))
-        await this.#installPrograms(() => undefined);
       const ipv6 = isDualStack(ranges) ? ipv6AddressOf(spec.ip) : undefined;
       const cluster = quick === undefined ? undefined : singleNodeService(quick, { ...spec, ipv6 });
       const services = await prepareBoot(disk, spec, { ...options, cluster });
@@ -229,14 +217,6 @@ export class NamespaceDriver implements NodeDriver {
     await removePath(former);
   }
 
-  /** Nodes that release 2.1.0 or older booted run the scripts of that installation, which an update removes. */
-  async replaceFormerScripts(): Promise<void> {
-    if (this.#sandboxPid === undefined || binFiles.scripts.existsIn(this.#paths.bin)) return;
-    await installScripts(this.#paths, this.#options.deployDirectory);
-    await installServiceCommands(this.#paths, this.#options.bundle);
-    await Promise.all(this.nodes().map((node) => node.relinkScripts()));
-  }
-
   async up(
     images: string,
     progress: (detail: string) => void,
@@ -252,7 +232,7 @@ export class NamespaceDriver implements NodeDriver {
     const plugins = await this.#installPrograms(progress);
     const seed = await this.#prepareImages(images, progress);
     if (this.#needsRestart(mounts) && this.hasSandbox) await shutDown();
-    if (this.hasSandbox) await this.network.repair(images, progress);
+    if (this.hasSandbox) await this.network.repair(progress);
     else await this.#startSandbox(images, () => this.#createNamespaces(mounts, seed), progress);
     await updateTunnel(stateDirectory);
     const hosts = await this.#recordNodes();
@@ -288,7 +268,7 @@ export class NamespaceDriver implements NodeDriver {
   #needsRestart(mounts: readonly HostMount[]): boolean {
     const hasOtherPort = (sandboxFiles.hostPort.read(this.#paths.root) ?? this.hostPort) !== this.hostPort;
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
-    return this.network.needsRestart || hasOtherPort || hasOtherMounts || this.#needsNewerSandbox;
+    return this.network.needsRestart || hasOtherPort || hasOtherMounts;
   }
 
   /** Adds the requested nodes to the node list and the hosts file. Returns the text of that file. */
@@ -329,15 +309,7 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   async hasLostRootfs(): Promise<boolean> {
-    return !usesHostTools(this.#paths.root) && !(await hasUsableRootfs(this.#cache));
-  }
-
-  /** The host's tools may be too old to boot another node. */
-  get #needsNewerSandbox(): boolean {
-    return (
-      usesHostTools(this.#paths.root) &&
-      this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined)
-    );
+    return !(await hasUsableRootfs(this.#cache));
   }
 
   #rejectUnsupported(): void {
@@ -359,7 +331,6 @@ export class NamespaceDriver implements NodeDriver {
     // Written first, because it marks the directory as the cluster's.
     await sandboxFiles.hostPort.write(this.#paths.root, this.hostPort);
     await removeUnusedRootfs(this.#cache);
-    await this.#convertLayers(progress);
     try {
       await this.network.start(images, createNamespaces);
     } catch (err) {
@@ -369,17 +340,9 @@ export class NamespaceDriver implements NodeDriver {
     }
   }
 
-  async #convertLayers(progress: (detail: string) => void): Promise<void> {
-    await convertLinkedLayers(this.#paths.root, progress).catch((err: unknown) => {
-      const problem = 'pods see extra links to the files of older images until a later start can convert them';
-      this.#options.progress?.note(`Warning: ${problem}: ${errorMessage(err)}`);
-    });
-  }
-
   /** The control plane nodes get their images while the sandbox boots. */
   async #createNamespaces(mounts: readonly HostMount[], seed: NodeSeeder): Promise<void> {
     const { root } = this.#paths;
-    if (!this.exists) await sandboxFiles.creationFlags.write(root, []);
     await this.#writeSettings();
     await sandboxFiles.mounts.write(root, mounts);
     await sandboxFiles.nodeList.write(root, this.#specs);

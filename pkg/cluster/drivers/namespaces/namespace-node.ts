@@ -26,7 +26,6 @@ import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../.
 import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../../host/user-namespace.ts';
 import { nodeDirectory } from '../../../cluster-model/state/layout.ts';
-import { relinkScriptsCommand } from '../../migration/running-sandbox.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';
@@ -235,7 +234,6 @@ export class NamespaceNode implements ClusterNode {
     // `exec` and `readFile` would deadlock here, because the driver passes this call to `waitFor`.
     const pids = this.#runningPids;
     await this.setPaused(false);
-    await this.relinkScripts();
     const present = (await this.#run(pids, ['cat', '/etc/hosts'])).stdout.split('\n');
     const missing = hosts.split('\n').filter((line) => line !== '' && !present.includes(line));
     if (missing.length > 0)
@@ -245,14 +243,6 @@ export class NamespaceNode implements ClusterNode {
       (name) => existsSync(path.join(services, name)) && !existsSync(path.join(services, name, 'stopped')),
     );
     if (wanted.length > 0) await this.#run(pids, ['systemctl', 'start', ...wanted]);
-  }
-
-  /** Makes a running node independent of the installation that booted it. */
-  async relinkScripts(): Promise<void> {
-    const pids = this.#pids;
-    if (pids === undefined) return;
-    const command = relinkScriptsCommand(pids, this.#paths.scripts);
-    if (command !== undefined) await this.#run(pids, command);
   }
 
   /** Copies these files to the directory of CNI plugins, unless it has files of the same names. */

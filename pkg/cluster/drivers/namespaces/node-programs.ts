@@ -11,13 +11,7 @@ import { removePath } from '../../../host/removal.ts';
 import type { SandboxPaths } from '../../../host/sandbox-process.ts';
 import { linkOrCopy } from '../../../images/oci/oci-layout.ts';
 import { provideNodeCommands } from '../../../rootfs/bundle-files.ts';
-import {
-  binFiles,
-  bundleCommands,
-  markerTool,
-  serviceCommands,
-  toolCommands,
-} from '../../../cluster-model/state/layout.ts';
+import { binFiles, bundleCommands, markerTool, toolCommands } from '../../../cluster-model/state/layout.ts';
 import { hasText } from '../../../cluster-model/state/stored-file.ts';
 import { startScript } from './start-script.ts';
 
@@ -26,13 +20,6 @@ async function writeScript(file: string, text: string): Promise<void> {
   if (hasText(file, text)) return;
   makeReadableDirectory(path.dirname(file));
   await replaceFile(file, text, { mode: 0o755 });
-}
-
-/** Whether the cluster's copy of deploy/node boots a node in the way that this release expects. */
-export function hasCurrentBootScripts({ scripts }: SandboxPaths, deployDirectory: string): boolean {
-  return ['init-node.sh', 'services/boot.sh'].every((name) =>
-    hasText(path.join(scripts, name), readFileSync(path.join(deployDirectory, 'node', name), 'utf8')),
-  );
 }
 
 /** Copies deploy/node, and links its tools into the nodes' PATH. */
@@ -56,12 +43,6 @@ export async function installScripts({ bin, scripts }: SandboxPaths, deployDirec
   }
 }
 
-/** Gives the nodes a systemctl that fits their new scripts, while their other commands stay at 2.4.0 or earlier. */
-export async function installServiceCommands({ bin, scripts }: SandboxPaths, bundle: string): Promise<void> {
-  await linkOrCopy(bundle, binFiles.bundle.pathIn(scripts));
-  await finishAll(serviceCommands.map((name) => writeScript(path.join(bin, name), startScript(bin, name, scripts))));
-}
-
 /** Gives the nodes the commands of a build. */
 export async function installCommands({ bin }: SandboxPaths, cache: string, bundle: string): Promise<void> {
   if (!existsSync(bundle))
@@ -77,6 +58,4 @@ export async function installCommands({ bin }: SandboxPaths, cache: string, bund
   await removePath(programs);
   await rename(`${programs}.new`, programs);
   await finishAll(bundleCommands.map((name) => writeScript(path.join(bin, name), startScript(bin, name))));
-  // Release 1.36.0 linked the host's Node.js here.
-  await rm(path.join(bin, 'node'), { force: true });
 }

@@ -27,6 +27,7 @@ import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
 import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
+import { advice, coxswain } from '../../../base/advice.ts';
 
 /** The properties of a cluster that its network depends on. */
 export interface NetworkedCluster extends SandboxAddresses {
@@ -72,12 +73,17 @@ export class SandboxNetwork {
     return sandboxPid(this.#paths.root);
   }
 
-  /** The settings of the last boot. Release 1.36.0 did not store them. */
+  /** The settings of the last boot. */
   get #present(): NetworkSettings | undefined {
-    const { root } = this.#paths;
-    const written = readRegistryConfig(root)?.network;
-    if (written !== undefined || !sandboxFiles.cgroup.existsIn(root)) return written;
-    return { offline: uplinkPid(root) === undefined, mirrors: [], caFiles: [] };
+    return readRegistryConfig(this.#paths.root)?.network;
+  }
+
+  /** The configuration that a running sandbox has booted with. */
+  get #config(): RegistryConfig {
+    const config = readRegistryConfig(this.#paths.root);
+    if (config !== undefined) return config;
+    const file = sandboxFiles.registry.pathIn(this.#paths.root);
+    throw new ClusterError('bad-file', `${file} is missing or damaged`, advice`run ${coxswain('start')}`);
   }
 
   /** Says why pods have no outbound access although the cluster is not offline. */
@@ -107,10 +113,7 @@ export class SandboxNetwork {
 
   /** Whether running nodes must restart to get the requested settings. */
   get needsRestart(): boolean {
-    if (this.#sandboxPid === undefined) return false;
-    // The nodes of release 1.36.0 pull through a process that no longer exists in this form.
-    if (readRegistryConfig(this.#paths.root) === undefined && needsUplink(this.#wanted)) return true;
-    return !isDeepStrictEqual(this.#wanted, this.#present);
+    return this.#sandboxPid !== undefined && !isDeepStrictEqual(this.#wanted, this.#present);
   }
 
   /** Throws ClusterError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
@@ -123,9 +126,7 @@ export class SandboxNetwork {
 
   /** Writes a stopped node's resolver and registry configuration. `etc` is the directory that becomes its /etc. */
   async configureNode(etc: string): Promise<void> {
-    const config = readRegistryConfig(this.#paths.root);
-    // A node of a cluster that release 1.36.0 started keeps its files.
-    if (config === undefined) return;
+    const config = this.#config;
     const [node = ''] = path.relative(sandboxFiles.nodes.pathIn(this.#paths.root), etc).split(path.sep);
     await writeRegistryFiles(etc, config, { node });
   }
@@ -174,13 +175,12 @@ export class SandboxNetwork {
   }
 
   /** Restarts the helper processes of a running cluster that have exited. */
-  async repair(images: string, progress: (detail: string) => void): Promise<void> {
+  async repair(progress: (detail: string) => void): Promise<void> {
     const network = this.#wanted;
-    const key = sandboxFiles.registryKey.read(this.#paths.root);
-    const config = readRegistryConfig(this.#paths.root) ?? (await this.#writeConfig(images, { key }));
+    const config = this.#config;
     if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) this.#startUplink();
     if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(config);
-    if (await isListening(this.#options.cluster().hostPort)) return this.#repairDashboard();
+    if (await isListening(this.#options.cluster().hostPort)) return;
     progress('restarting the port forwarder');
     await this.#withListeners((listeners) => Promise.resolve(this.#startForwarder(listeners)));
   }
@@ -227,17 +227,6 @@ export class SandboxNetwork {
     } finally {
       for (const server of opened) server?.close();
     }
-  }
-
-  /** The forwarder of release 1.36.0 does not serve the dashboard. */
-  async #repairDashboard(): Promise<void> {
-    const port = sandboxFiles.dashboard.read(this.#paths.root)?.port;
-    const file = sandboxFiles.dashboard.pathIn(this.#paths.root);
-    if (port !== undefined && (await isListening(port))) return;
-    const dashboard = await listenForDashboard(this.#paths.root);
-    const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
-    spawnInSandbox(this.#paths, 'page', ['internal', 'page', ...flags], [fileDescriptor(dashboard)]);
-    dashboard.close();
   }
 
   /** Serves the registry and the dashboard, and forwards the host's ports to the API server and to Services. */

@@ -12,7 +12,6 @@ import { isInUserNamespace, isRoot } from '../../../host/user-namespace.ts';
 import { generatedUnitPath } from '../../../systemd/units/install.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { checkResult } from '../../../host/run-command.ts';
-import { disableDiskEviction } from '../../migration/node-disks.ts';
 import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 
 export const containerd: NodeService = { name: 'containerd' };
@@ -85,7 +84,6 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
     makeReadableDirectory(path.dirname(file));
     await writeStateFile(file, text);
   }
-  await disableDiskEviction(disk);
   const programs =
     options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
   return [...runtime, ...programs];

@@ -4,10 +4,9 @@ import { binFiles, serviceCommands } from '../../../cluster-model/state/layout.t
 
 /**
  * Returns a script that starts a command from its own bundle, if there is one. The process gets the command's name, so
- * that "pidof kubelet" finds it. On the host, and on nodes that release 1.36.0 booted, the script uses the host's
- * Node.js.
+ * that "pidof kubelet" finds it. On the host, the script uses the host's Node.js.
  */
-export function startScript(bin: string, name: string, bundles = bin): string {
+export function startScript(bin: string, name: string): string {
   // deploy/images/coxswain.sh explains these settings.
   const [malloc, flags] =
     name === 'kubelet'
@@ -26,8 +25,8 @@ export function startScript(bin: string, name: string, bundles = bin): string {
   return `#!/bin/bash
 export MALLOC_ARENA_MAX=1${malloc}${scripts}
 ${prepare}
-program=${shellQuote(`${bundles}/programs/start.cjs`)}
-[ -e "$program" ] || program=${shellQuote(`${bundles}/coxswain.cjs`)}
+program=${shellQuote(`${bin}/programs/start.cjs`)}
+[ -e "$program" ] || program=${shellQuote(`${bin}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=
 [ -e "$node" ] || node=${shellQuote(process.execPath)}

@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
+import { mkdir, readlink, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../../base/files/replace-file.ts';
 import { listDirectory, readValue } from '../../../host/proc.ts';
 import { removePath } from '../../../host/removal.ts';
 import { isCopyOf } from '../../../host/state-directory.ts';
 import { stateFiles } from '../../../cluster-model/state/layout.ts';
+
+/** Returns the directory of the Vagrantfile. */
+export const vagrantDirectory = (deployDirectory: string): string => path.join(deployDirectory, '..', 'vagrant');
 
 const machinesIn = (data: string): string => path.join(data, 'machines');
 
@@ -19,13 +21,6 @@ function namesWithId(machines: string): readonly string[] {
   return listDirectory(machines).filter((name) => idOf(machines, name) !== '');
 }
 
-async function copySynced(from: string, to: string): Promise<void> {
-  const stats = await stat(from);
-  if (!stats.isDirectory()) return replaceFile(to, await readFile(from), { mode: stats.mode & 0o777 });
-  await mkdir(to, { recursive: true });
-  for (const name of listDirectory(from)) await copySynced(path.join(from, name), path.join(to, name));
-}
-
 /**
  * The VMs that belong to a cluster. Their IDs and keys are in the state directory, because an update deletes the
  * installation. Its `.vagrant` links to them, so other clusters and the user's own `vagrant up` see the same VMs, and a
@@ -35,13 +30,13 @@ export class OwnedVms {
   readonly #stateDirectory: string;
   readonly #own: string;
   readonly #shared: string;
-  constructor(stateDirectory: string, vagrantDirectory: string) {
+  constructor(stateDirectory: string, directory: string) {
     this.#stateDirectory = stateDirectory;
     this.#own = stateFiles.vagrantData.pathIn(stateDirectory);
-    this.#shared = path.resolve(vagrantDirectory, process.env['VAGRANT_DOTFILE_PATH'] ?? '.vagrant');
+    this.#shared = path.resolve(directory, process.env['VAGRANT_DOTFILE_PATH'] ?? '.vagrant');
   }
 
-  /** Vagrant's data directory. A cluster of release 2.1.0 or older has its own only after `adopt`. */
+  /** Vagrant's data directory. A cluster has its own only after `adopt`. */
   get data(): string {
     return existsSync(this.#own) ? this.#own : this.#shared;
   }
@@ -50,19 +45,13 @@ export class OwnedVms {
     return machinesIn(this.data);
   }
 
-  /** Moves the IDs and keys to the state directory. Call it only if all known VMs belong to this cluster. */
+  /** Gives the cluster its own data directory, and links to it unless the installation has other VMs. */
   async adopt(): Promise<void> {
     if (process.env['VAGRANT_DOTFILE_PATH'] !== undefined) return;
     const link = machinesIn(this.#shared);
-    const isMoved = !existsSync(this.#own);
-    if (isMoved) {
-      const fresh = `${this.#own}.new`;
-      await removePath(fresh);
-      await mkdir(machinesIn(fresh), { recursive: true, mode: 0o700 });
-      if (this.known.length > 0) await copySynced(link, machinesIn(fresh));
-      await rename(fresh, this.#own);
-    }
-    if (!isMoved && namesWithId(link).length > 0) return;
+    const isFirstStart = !existsSync(this.#own);
+    await mkdir(machinesIn(this.#own), { recursive: true, mode: 0o700 });
+    if (!isFirstStart && namesWithId(link).length > 0) return;
     // The installation may be read-only.
     await rm(link, { recursive: true, force: true })
       .then(() => mkdir(this.#shared, { recursive: true }))
@@ -92,7 +81,7 @@ export class OwnedVms {
   /** Returns those of the existing VMs that this cluster has created. */
   select(existing: readonly string[]): readonly string[] {
     const record = stateFiles.vms[this.data === this.#own ? 'readUnlessDamaged' : 'read'](this.#stateDirectory);
-    // Release 2.0.0 wrote only the SSH settings, after "vagrant up" had succeeded.
+    // Without the record, the SSH settings show that "vagrant up" has succeeded for this cluster.
     if (record === undefined) return this.mayExist ? existing : [];
     const { stateDirectory, ids } = record;
     if (isCopyOf(this.#stateDirectory, stateDirectory)) return [];

@@ -9,7 +9,7 @@ import { VagrantNode } from './vagrant-node.ts';
 import { removeKubeconfig } from '../../../host/removal.ts';
 import { apiPort } from '../../../cluster-model/contracts/topology.ts';
 import { vagrantInstallFix } from './host-checks.ts';
-import { OwnedVms } from './owned-vms.ts';
+import { OwnedVms, vagrantDirectory } from './owned-vms.ts';
 import { stateFiles, cacheOf } from '../../../cluster-model/state/layout.ts';
 import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
 import { plannedNodes } from '../../../cluster-model/settings/resolve.ts';
@@ -36,7 +36,7 @@ export class VagrantDriver implements NodeDriver {
   readonly #vms: OwnedVms;
   constructor(options: DriverOptions) {
     this.#options = options;
-    this.#directory = path.join(options.deployDirectory, '..', 'vagrant');
+    this.#directory = vagrantDirectory(options.deployDirectory);
     this.#vms = new OwnedVms(options.stateDirectory, this.#directory);
   }
 
@@ -65,6 +65,11 @@ export class VagrantDriver implements NodeDriver {
     await this.#vagrant(['up'], progress, signal).finally(async () => this.#vms.record(await this.#existing()));
     await stateFiles.sshConfig.write(stateDirectory, await this.#vagrant(['ssh-config']));
     return this.nodes();
+  }
+
+  /** Installs the package that `up` has built on VMs that existed before. */
+  async installPackage(progress: (detail: string) => void, signal?: AbortSignal): Promise<void> {
+    await this.#vagrant(['provision'], progress, signal);
   }
 
   /** The VMs in the Vagrant directory, whatever created them. */

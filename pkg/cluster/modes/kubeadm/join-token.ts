@@ -8,10 +8,12 @@ import type { SecretList } from '../../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../../kubeadm/cluster/tokens.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { fixedToken, withoutFixedToken } from '../../migration/join-token.ts';
-import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
+import { mustExec } from '../../readiness/node-commands.ts';
 
 export const kubeadmConfigFile = '/etc/kubernetes/kubeadm-config.yaml';
+
+/** Tutorials and Vagrantfiles have published this token, so no cluster may keep it. */
+export const publicToken = '123456.1234567890123456';
 
 /** The description tells these tokens from those of the user. */
 export const joinTokenFields = { ttl: '1h', description: 'Created by Coxswain to join nodes.' } as const;
@@ -47,7 +49,7 @@ export class JoinToken {
   }
 
   /**
-   * Deletes the fixed token and those of earlier starts, with their signatures of cluster-info. A restored cluster
+   * Deletes the public token and those of earlier starts, with their signatures of cluster-info. A restored cluster
    * would otherwise share them with its source.
    */
   async revokeEarlier(client: Pick<ApiClient, 'raw'>, clock: Clock): Promise<void> {
@@ -74,7 +76,7 @@ export class JoinToken {
     );
     for (const secret of items) {
       const { token = '', description } = tokenFrom(secret) ?? {};
-      if (token === own || (token !== fixedToken && description !== joinTokenFields.description)) continue;
+      if (token === own || (token !== publicToken && description !== joinTokenFields.description)) continue;
       await client.raw('DELETE', `${kubeSystemSecrets}/${secret.metadata.name}`).catch(ignoreCodes('notFound'));
       const patch = { data: { [`jws-kubeconfig-${token.slice(0, 6)}`]: null } };
       await client
@@ -82,12 +84,4 @@ export class JoinToken {
         .catch(ignoreCodes('notFound'));
     }
   }
-}
-
-/** With the file of release 2.0.0, `kubeadm init` and `kubeadm token create` would bring the fixed token back. */
-export async function removeFixedTokenFromConfig(node: ClusterNode): Promise<void> {
-  const text = await readFileIfExists(node, kubeadmConfigFile);
-  if (text === undefined) return;
-  const changed = withoutFixedToken(text, joinTokenFields.ttl);
-  if (changed !== text) await node.writeFile(kubeadmConfigFile, changed, 0o600);
 }

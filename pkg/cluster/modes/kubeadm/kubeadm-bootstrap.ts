@@ -13,7 +13,7 @@ import { type AdminClient, connectKubeconfig, createApiPoller, writeKubeconfig }
 import { type BootedNodes, type Bootstrap, type BringUpOptions, installsPodNetwork } from '../bring-up.ts';
 import { apiComponents, systemComponents } from '../../readiness/component-failures.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
-import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
+import { JoinToken } from './join-token.ts';
 import { hasFile } from '../../readiness/node-commands.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
@@ -92,7 +92,6 @@ export class KubeadmBootstrap implements Bootstrap {
     });
     await token.revokeEarlier(this.#client, options.clock);
     if (!this.#isExisting) return;
-    await Promise.all(nodes.map(removeFixedTokenFromConfig));
     this.#initialPods = await this.#podLister()();
     if (haltedMs !== undefined) this.#releasing = releaseLeases(this.#client, haltedMs).catch(() => undefined);
   }

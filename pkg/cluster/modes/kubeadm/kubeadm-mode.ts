@@ -1,6 +1,6 @@
 import { KubeadmBootstrap } from './kubeadm-bootstrap.ts';
 import { changeKubeadmVersion, runningKubeadmVersion } from '../upgrade/change-version.ts';
-import { runsOtherRelease } from '../upgrade/upgrade.ts';
+import { runsOtherBuild, upgradeNodes } from '../upgrade/upgrade.ts';
 import type { ClusterMode } from '../mode.ts';
 
 /** The control plane runs in static pods, and etcd stores the objects. */
@@ -10,6 +10,6 @@ export const kubeadmMode: ClusterMode = {
   runningVersion: runningKubeadmVersion,
   startingVersion: ({ from }) => from,
   applyVersion: changeKubeadmVersion,
-  requireLiveUpgrade: () => undefined,
-  needsLiveUpgrade: runsOtherRelease,
+  runsOtherBuild,
+  upgradeComponents: upgradeNodes,
 };

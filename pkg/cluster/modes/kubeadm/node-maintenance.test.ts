@@ -1,8 +1,11 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { createCa } from '../../../pki/certificates.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { renewControlPlanes, renewIfExpiring, renewKubelets } from './renew-certificates.ts';
-import { runsOtherRelease, upgradeNode } from '../upgrade/upgrade.ts';
+import { runsOtherBuild, upgradeNode } from '../upgrade/upgrade.ts';
 
 const pki = '/etc/kubernetes/pki';
 const validFor = async (days: number): Promise<string> =>
@@ -61,11 +64,13 @@ describe('upgrade', () => {
   });
 
   test.each([
-    ['coxswain:1', false],
-    ['coxswain:10', true],
-  ])('compares the image %s of the API server with that of kubeadm', async (image, isOther) => {
-    const node = new FakeNode('m-k8s', () => ({ stdout: 'coxswain:1\npause:3\n' }));
+    ['coxswain:v1.38.0-0123456789', false],
+    ['coxswain:v1.38.0-9876543210', true],
+  ])('compares the image %s of the API server with the build', async (image, isOther) => {
+    const node = new FakeNode('m-k8s');
     node.files.set('/etc/kubernetes/manifests/kube-apiserver.yaml', `spec:\n    image: ${image}\n`);
-    expect(await runsOtherRelease([node])).toBe(isOther);
+    const bundle = path.join(temporaryDirectory('bundle-'), 'coxswain.cjs');
+    writeFileSync(bundle, '//release=0123456789\n');
+    expect(await runsOtherBuild({ bundle }, [node])).toBe(isOther);
   });
 });

@@ -38,6 +38,10 @@ export interface QuickDriver extends NodeDriver {
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: QuickDriver };
 
+interface QuickNodes {
+  readonly driver: Pick<QuickDriver, 'nodes'>;
+}
+
 const pollMs = 10;
 const exitRecordedMs = 10_000;
 /** A slow host may have to unpack images first. */
@@ -136,13 +140,13 @@ async function callControlApi<T>(node: QuickNode, use: (client: ControlClient) =
 }
 
 /** Whether the cluster's process is running. Otherwise its objects are only on disk. */
-export async function hasStateInMemory({ driver }: Pick<QuickOptions, 'driver'>): Promise<boolean> {
+export async function hasStateInMemory({ driver }: QuickNodes): Promise<boolean> {
   const [node] = driver.nodes();
   return node?.isUp === true && (await canConnect({ path: node.pathFromHere(controlSocket) }));
 }
 
 /** Writes the cluster's in-memory state to the node's disk. Does nothing if the cluster is stopped. */
-export async function flushState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
+export async function flushState({ driver }: QuickNodes): Promise<void> {
   const [node] = driver.nodes();
   if (node === undefined) return;
   await callControlApi(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {

@@ -3,7 +3,7 @@ import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { BringUpOptions } from '../bring-up.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
 import { isControlPlane } from '../../../cluster-model/contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
@@ -18,7 +18,7 @@ export interface ShutdownHost {
 }
 
 /** The objects of a cluster that acknowledges writes before they are on disk. */
-interface ObjectsInMemory {
+export interface ObjectsInMemory {
   /** Whether the process that holds them is running. */
   areLoaded(): Promise<boolean>;
   flush(): Promise<void>;
@@ -31,7 +31,8 @@ export interface ShutdownMode {
   readonly objectsInMemory?: ObjectsInMemory;
 }
 
-export interface ShutdownOptions extends BringUpOptions {
+export interface ShutdownOptions extends Pick<BringUpOptions, 'stateDirectory' | 'bundle' | 'clock' | 'progress'> {
+  readonly driver: Pick<NodeDriver, 'nodes' | 'halt'>;
   readonly mode: ShutdownMode;
 }
 

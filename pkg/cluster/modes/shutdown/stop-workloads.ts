@@ -1,9 +1,9 @@
+import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import type { BringUpOptions } from '../bring-up.ts';
 import { checkResult } from '../../../host/run-command.ts';
 import type { ClusterNode, CommandOptions } from '../../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
-import { execWithBundleFallback } from '../../migration/node-commands.ts';
 import { graceSecondsMax, parsePodReport } from './pod-report.ts';
 import { withinTime } from './within-time.ts';
 
@@ -15,15 +15,25 @@ export interface StopWorkloadsOptions extends Pick<BringUpOptions, 'bundle' | 'c
 const overheadShare = 1 / 4;
 const noticeAfterMs = 2_000;
 const namesMax = 3;
+/** The exit code for an unknown command. */
+const usageExitCode = 2;
+const copiedBundle = '/run/coxswain-stop-pods.cjs';
 
 function summarize(pods: readonly string[]): string {
   const more = pods.length > namesMax ? ` and ${pods.length - namesMax} more` : '';
   return `${pods.toSorted().slice(0, namesMax).join(', ')}${more}`;
 }
 
+/** A stop also works on the nodes of other releases. Those that lack the command run a copy of this one's bundle. */
 async function runOnNode(node: ClusterNode, bundle: string, options: CommandOptions): Promise<void> {
   const args = ['internal', 'stop-pods', ...(node.criSocket === undefined ? [] : [node.criSocket])];
-  checkResult(args, await execWithBundleFallback(node, args, bundle, options));
+  let result = await node.exec(['coxswain', ...args], options);
+  if (result.code === usageExitCode) {
+    await node.writeFile(copiedBundle, await readFile(bundle, 'utf8'));
+    const nodeJs = ['env', 'PATH=/usr/lib/coxswain:/usr/local/bin:/usr/bin', 'node'];
+    result = await node.exec([...nodeJs, copiedBundle, ...args], options);
+  }
+  checkResult(args, result);
 }
 
 /**

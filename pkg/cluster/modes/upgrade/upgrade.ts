@@ -7,6 +7,7 @@ import { waitForClusterNodes } from '../../readiness/admin-client.ts';
 import { type BringUpOptions, installsPodNetwork } from '../bring-up.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
+import { bundleRelease } from '../../../rootfs/bundle-files.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 export const resumeUpgrade = advice`fix the error above and run ${coxswain('upgrade')} again; the upgrade resumes`;
@@ -40,16 +41,14 @@ export async function upgradeNodes(options: BringUpOptions, nodes: readonly Clus
     );
 }
 
-/** Reports whether the API server's static pod uses the image of another release than the node's kubeadm. */
-export async function runsOtherRelease(nodes: readonly ClusterNode[]): Promise<boolean> {
+/** Reports whether the API server's static pod has the image of another build. Their tags end with their hashes. */
+export async function runsOtherBuild(
+  { bundle }: Pick<BringUpOptions, 'bundle'>,
+  nodes: readonly ClusterNode[],
+): Promise<boolean> {
   const control = nodes.find(isControlPlane);
-  const manifest = control === undefined ? undefined : await readFileIfExists(control, apiServerManifest);
-  if (control === undefined || manifest === undefined) return false;
-  const images = await mustExec(control, ['kubeadm', 'config', 'images', 'list'], {
-    fix: advice`run ${coxswain('start')} again`,
-  });
-  // During a version change, the API server's version differs from the node's.
-  const withoutVersion = (text: string): string => text.replaceAll(/:v\d+\.\d+\.\d+/g, ':');
-  const [image] = withoutVersion(images).split('\n');
-  return !manifest.split('\n').some((line) => withoutVersion(line).endsWith(`image: ${image}`));
+  const manifest = control && (await readFileIfExists(control, apiServerManifest));
+  const build = await bundleRelease(bundle);
+  const image = /^ *(?:- )?image: (\S+)$/m.exec(manifest ?? '')?.[1];
+  return image !== undefined && build !== undefined && !image.endsWith(`-${build}`);
 }

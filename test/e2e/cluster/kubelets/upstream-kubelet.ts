@@ -19,7 +19,7 @@ const version = async (node: string): Promise<string> =>
 /** Replaces the node's kubelet with upstream's. Returns the function that undoes this. */
 export async function useUpstreamKubelet(node: string, flags: readonly string[]): Promise<() => Promise<void>> {
   const own = await version(node);
-  const copy = path.join(stateDirectory, 'lab/nodes', node, 'var-lib', path.basename(program));
+  const copy = path.join(stateDirectory, 'sandbox/nodes', node, 'var-lib', path.basename(program));
   await rm(copy, { force: true });
   await copyFile(upstreamKubelet, copy);
   const command = `${program} --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf $KUBELET_KUBEADM_ARGS ${flags.join(' ')}`;

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../../base/testing/temporary-directory.ts';
 import { removeClusterFiles } from '../../../../host/removal.ts';
-import { discardLinkedEngine, markLinkedEngine } from '../../../migration/linked-build-engine.ts';
+import { discardBuildEngine } from '../../../migrations/0004-build-engine.ts';
+import { migrationContext } from '../../../testing/migration-context.ts';
 import { cloneCache } from './clone-cache.ts';
 
 const engineFiles = ['builder/engine.log', 'builder/engine/meta.db', 'builder/sockets/docker.sock'];
@@ -32,7 +33,6 @@ test('a fork gets only the build outputs', async () => {
   await cloneCache(source, `${fork}/cache`);
   expect(readdirSync(`${fork}/cache`)).toEqual(['layout', 'state']);
   expect(lstatSync(`${fork}/cache/layout/index.json`).nlink).toBe(2);
-  expect(await discardLinkedEngine(source)).toBe(false);
 });
 
 test('a fork gets its own directory if the cache of its source is a symbolic link', async () => {
@@ -44,22 +44,13 @@ test('a fork gets its own directory if the cache of its source is a symbolic lin
 describe('a fork of release 2.4.0', () => {
   const linkWholeCache = (): void => void execFileSync('cp', ['-al', `${source}/cache`, `${fork}/cache`]);
 
-  test('and its source each discard their build engine once', async () => {
+  test('and its source each discard their build engine', async () => {
     linkWholeCache();
     for (const cluster of [fork, source]) {
       expect(engineFilesIn(cluster)).toEqual(engineFiles);
-      expect(await discardLinkedEngine(cluster)).toBe(true);
+      await discardBuildEngine.migrate?.(migrationContext(cluster));
       expect(engineFilesIn(cluster)).toEqual([]);
-      writeFileSync(`${cluster}/cache/builder/engine.log`, '');
-      expect(await discardLinkedEngine(cluster)).toBe(false);
     }
-  });
-
-  test('makes its source discard the engine even after it was deleted', async () => {
-    linkWholeCache();
-    await markLinkedEngine(fork);
-    rmSync(fork, { recursive: true });
-    expect(await discardLinkedEngine(source)).toBe(true);
   });
 
   test('leaves a cache behind a symbolic link to the last cluster that has the link', async () => {

@@ -11,7 +11,7 @@ import type { CheckpointAction } from '../../../checkpoint/contracts.ts';
 import { ClusterError, notRunningError } from '../../../../cluster-model/contracts/cluster-error.ts';
 import type { DriverFeature } from '../../../../cluster-model/contracts/driver-features.ts';
 import type { DownOptions, ForwardedPort } from '../../../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../../../cluster-model/contracts/topology.ts';
+import { hostnameOfNode, isControlPlane } from '../../../../cluster-model/contracts/topology.ts';
 import { checkedMounts } from '../host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../namespace-driver.ts';
 import { checkNetworkSettings } from '../registry-node-files.ts';
@@ -22,13 +22,11 @@ import type { ImageSource } from '../../../../images/sources/image-source.ts';
 import type { ListedImage } from '../../../../images/list-images.ts';
 import type { LoadedImage } from '../../../../images/load-images.ts';
 import type { PrunedImages } from '../../../../images/retention/unused-images.ts';
-import { markLinkedEngine } from '../../../migration/linked-build-engine.ts';
 import { clusterSettingsOf, type CompleteSpec } from '../../../../cluster-model/settings/cluster-spec.ts';
 import { shutDown, type ShutdownResult } from '../../../modes/shutdown/shut-down.ts';
 import { checkSavedVersion } from '../../../saved/open-cluster.ts';
 import { binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../../../../cluster-model/state/layout.ts';
 import type { NamespacesOptions } from './options.ts';
-import { upgradeNodes } from '../../../modes/upgrade/upgrade.ts';
 import type {
   BackendContext,
   ClusterBackend,
@@ -42,10 +40,9 @@ import { finishClusterSetup } from '../../../checkpoint/finish-setup.ts';
 import { runCheckpointAction } from './namespaces-checkpoints.ts';
 import { provideDisks } from './namespaces-disks.ts';
 import { namespacesImages } from './namespaces-images.ts';
-import { finishStart, removeSurplusWorkers } from './namespaces-start.ts';
+import { finishStart, needsUpgrade, removeSurplusWorkers } from './namespaces-start.ts';
 import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
 import { quickMode } from '../../../modes/quick/quick-mode.ts';
-import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
 import { saveCluster } from './snapshots.ts';
 import {
@@ -64,21 +61,16 @@ const snapshotFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'r
 export class NamespacesBackend implements ClusterBackend {
   readonly driver: NamespaceDriver;
   readonly #context: BackendContext;
+  readonly #container: ContainerOptions;
   readonly #usable: UsableSettings<CompleteSpec>;
   readonly #options: NamespacesOptions;
   /** Set once this command has started the cluster. */
   #started: StartedCluster | undefined;
 
   /** `container` is set for the cluster in the container of the docker back end. */
-  static async open(context: BackendContext, container: ContainerOptions = {}): Promise<NamespacesBackend> {
-    const backend = new NamespacesBackend(context, container);
-    // Another user may look at the cluster, and a full disk must not keep it from being deleted.
-    await backend.driver.replaceFormerScripts().catch(() => undefined);
-    return backend;
-  }
-
   constructor(context: BackendContext, container: ContainerOptions = {}) {
     const { stateDirectory, host } = context;
+    this.#container = container;
     this.#usable = withoutGonePaths(context.spec, stateDirectory);
     const { spec } = this.#usable;
     this.#context = { ...context, spec };
@@ -128,6 +120,25 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   async start(request: StartRequest): Promise<StartedCluster> {
+    const hasUpgraded = request.plan === 'start' && (await this.#upgradeBeforeAddingWorkers(request));
+    return this.#start(hasUpgraded ? { ...request, needsUpgrade: false } : request);
+  }
+
+  /** A new worker has only this build's images, so it cannot run the add-ons of another. */
+  async #upgradeBeforeAddingWorkers(request: StartRequest): Promise<boolean> {
+    const { stateDirectory, spec } = this.#context;
+    const present = sandboxFiles.nodeList.read(sandboxOf(stateDirectory)) ?? [];
+    const workers = present.filter((node) => !isControlPlane(node)).length;
+    if (spec.workers <= workers) return false;
+    const running = this.driver.nodes().filter(({ isUp }) => isUp);
+    if (request.needsUpgrade !== true && !(await this.#options.mode.runsOtherBuild(this.#options, running)))
+      return false;
+    const withoutNew = new NamespacesBackend({ ...this.#context, spec: { ...spec, workers } }, this.#container);
+    await withoutNew.#start({ ...request, needsUpgrade: true });
+    return true;
+  }
+
+  async #start(request: StartRequest): Promise<StartedCluster> {
     const cluster = this.#options;
     const context = this.#context;
     const { driver, mode } = cluster;
@@ -140,8 +151,13 @@ export class NamespacesBackend implements ClusterBackend {
       await step(() => finishInterruptedShutdown(cluster));
       // Nodes that have disks, such as restored ones, have their keys too.
       const options = { ...cluster, hasImages, earlyKeyCount: driver.exists ? 0 : mode.earlyKeyCount };
-      const { nodes, notReady } = await bringUp(options, mode.createBootstrap, etcdRecovery);
+      let { nodes, notReady } = await bringUp(options, mode.createBootstrap, etcdRecovery);
       await step(() => removeSurplusWorkers(start, nodes));
+      if (await needsUpgrade(start, nodes)) {
+        await step(() => mode.upgradeComponents(cluster, driver.nodes()));
+        // The upgrade may be what repairs them.
+        if (notReady !== undefined) ({ nodes, notReady } = await bringUp(options, mode.createBootstrap));
+      }
       const versions = await step(() => versionsOfNodes(cluster, context, nodes));
       await step(() => finishStart(start, nodes));
 
@@ -177,7 +193,6 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   async delete(options: DownOptions): Promise<void> {
-    await markLinkedEngine(this.#context.stateDirectory).catch(() => undefined);
     await this.driver.down(options);
   }
 
@@ -195,16 +210,14 @@ export class NamespacesBackend implements ClusterBackend {
 
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {
     const options = this.#options;
-    if (version === undefined) options.mode.requireLiveUpgrade();
     if (this.#started === undefined) await repairFiles(options);
     const started =
       this.#started ?? (await repairNodes(options, this.#context).finally(() => this.driver.finishSharing()));
     try {
       if (version !== undefined) await moveToVersion(options, this.#context, started, version);
-      // A cluster that already had the version may still run another release.
-      if (version === undefined || (await options.mode.needsLiveUpgrade(started.nodes)))
-        await upgradeNodes(options, started.nodes);
-      await separateBuildEngine({ ...this.#context.host, stateDirectory: this.#context.stateDirectory });
+      // A cluster that already had the version may still run another build.
+      if (version === undefined || (await options.mode.runsOtherBuild(options, started.nodes)))
+        await options.mode.upgradeComponents(options, started.nodes);
       await syncFiles(this.#context.stateDirectory);
     } finally {
       // A quick cluster is brought up again for each version.
@@ -237,7 +250,6 @@ export class NamespacesBackend implements ClusterBackend {
     // What would fail the load is reported before the build.
     this.#requireAllNodes();
     const { stateDirectory, host } = this.#context;
-    await separateBuildEngine({ ...host, stateDirectory });
     const advising = clusterPruneAdvice(stateDirectory);
     const built = await buildInCluster(request, { ...host, stateDirectory, load }).catch(async (err: unknown) => {
       // This looks at every file, and the load of a successful build does that anyway.
@@ -251,7 +263,6 @@ export class NamespacesBackend implements ClusterBackend {
 
   async openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
     const { stateDirectory, host } = this.#context;
-    await separateBuildEngine({ ...host, stateDirectory, progress });
     return openDockerEndpoint({ ...host, stateDirectory, progress }, cacheBytesMax);
   }
 
@@ -276,7 +287,6 @@ export class NamespacesBackend implements ClusterBackend {
     const images = await this.#imagesForChange();
     const pruned = await images.prune(() => listUsersForPrune(stateDirectory), progress);
     progress('updating the build engine');
-    await separateBuildEngine({ ...host, stateDirectory });
     await removeFromEngine({ ...host, stateDirectory }, pruned.names, cacheBytesMax);
     return pruned;
   }

@@ -24,7 +24,7 @@ interface ProvidedDisks {
 
 async function restore(cluster: NamespacesOptions, context: BackendContext, file: string): Promise<ProvidedDisks> {
   const { stateDirectory, spec, host } = context;
-  if (!(await restoreCluster(cluster, file))) {
+  if (!(await restoreCluster(cluster, file, context.migrateDisks))) {
     host.print(`The cluster was already restored from ${file}; keeping its changes`);
   }
   const settings = specOfRanges(cluster.driver.ranges);
@@ -39,7 +39,7 @@ async function reset(cluster: NamespacesOptions, context: BackendContext, force:
   const { stateDirectory, spec, host, versions } = context;
   const halt = (): Promise<void> => host.progress.phase('nodes stopped', () => cluster.driver.halt());
   const stop = writesToHost(spec) && !force ? cluster.shutDown : halt;
-  const isRestored = await resetDisks(sandboxOf(stateDirectory), stop, host.progress);
+  const isRestored = await resetDisks(sandboxOf(stateDirectory), stop, host.progress, context.migrateDisks);
   await versions.write({ kubernetesVersion: spec.kubernetesVersion, upgradingTo: undefined });
   return { hasImages: isRestored, settings: {} };
 }

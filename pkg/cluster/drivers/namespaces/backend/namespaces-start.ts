@@ -12,7 +12,6 @@ import { stopWorkloads } from '../../../modes/shutdown/stop-workloads.ts';
 import type { NamespacesOptions } from './options.ts';
 import type { BackendContext, StartRequest } from '../../backend.ts';
 import { namespacesImages } from './namespaces-images.ts';
-import { separateBuildEngine } from './repair-forks.ts';
 import { syncFiles } from './sandbox-files.ts';
 
 /** One start of a cluster in Linux namespaces. */
@@ -21,6 +20,15 @@ interface NamespacesStart {
   readonly context: BackendContext;
   readonly request: StartRequest;
   readonly wasRunning: boolean;
+}
+
+/** Whether a start that has booted the nodes must also move the control plane and the add-ons to this build. */
+export async function needsUpgrade(
+  { cluster, request }: NamespacesStart,
+  nodes: readonly ClusterNode[],
+): Promise<boolean> {
+  const mayHaveSavedDisks = request.plan === 'restore' || request.plan === 'reset';
+  return mayHaveSavedDisks ? cluster.mode.runsOtherBuild(cluster, nodes) : request.needsUpgrade === true;
 }
 
 /** Drains and removes the workers that the user no longer wants. */
@@ -54,8 +62,8 @@ async function printNotices(start: NamespacesStart, nodes: readonly ClusterNode[
   const { changes } = start.request;
   const { print } = start.context.host;
   const mayBeOlder = start.wasRunning && changes.kubernetesVersion === undefined;
-  if (mayBeOlder && (await mode.needsLiveUpgrade(nodes))) {
-    print(advice`The cluster runs another release of Coxswain. Run ${coxswain('upgrade')} to upgrade it.`);
+  if (mayBeOlder && (await mode.runsOtherBuild(start.cluster, nodes))) {
+    print(advice`The cluster runs another build of Coxswain. Run ${coxswain('upgrade')} to upgrade it.`);
   }
   if (await driver.network.isHubUnreachable()) print(`Warning: ${unreachableHubWarning}`);
 }
@@ -65,9 +73,7 @@ export async function finishStart(start: NamespacesStart, nodes: readonly Cluste
   const { cluster, context } = start;
   await cluster.driver.finishSharing();
   await namespacesImages(context, cluster.driver).settle();
-  const buildTarget = { ...context.host, stateDirectory: context.stateDirectory };
-  await separateBuildEngine(buildTarget);
-  await reopenDockerEndpoint(buildTarget);
+  await reopenDockerEndpoint({ ...context.host, stateDirectory: context.stateDirectory });
   await printNotices(start, nodes);
   await syncFiles(context.stateDirectory);
 }

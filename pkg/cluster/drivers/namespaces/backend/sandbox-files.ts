@@ -5,14 +5,12 @@ import { Toolbox } from '../../../../host/toolbox.ts';
 import { finishReset } from '../../../saved/open-cluster.ts';
 import { sandboxOf } from '../../../../cluster-model/state/layout.ts';
 import type { NamespacesOptions } from './options.ts';
-import { separateCache } from './repair-forks.ts';
 
 /** Recovers from interrupted commands and from a damaged root filesystem, which running nodes would keep using. */
 export async function repairFiles(cluster: NamespacesOptions): Promise<void> {
   const { stateDirectory, driver } = cluster;
   await finishReset(sandboxOf(stateDirectory));
   await removeLeftovers(stateDirectory);
-  if (!driver.hasSandbox) await separateCache(stateDirectory);
   if (!(await driver.hasLostRootfs())) return;
   await ensureImages(cluster);
   if (driver.hasSandbox) await cluster.shutDown();

@@ -8,7 +8,7 @@ import { readReplacedBuilds } from '../../../../images/retention/replaced-builds
 import { isRoot } from '../../../../host/user-namespace.ts';
 import { currentRootfs } from '../../../../host/rootfs.ts';
 import { settingsWith } from '../../../../cluster-model/settings/cluster-spec.ts';
-import { openCluster, openedManifest } from '../../../saved/open-cluster.ts';
+import { openCluster, openedManifest, type MigrateDisks } from '../../../saved/open-cluster.ts';
 import { partialName } from '../../../../snapshot/cluster-directory.ts';
 import { copyCluster, packCopy, type ClusterCopy } from '../../../saved/save-cluster.ts';
 import { sandboxFiles, sandboxOf, cacheOf } from '../../../../cluster-model/state/layout.ts';
@@ -67,9 +67,13 @@ export function forkCluster(source: NamespacesOptions, target: NamespacesOptions
 }
 
 /** Creates stopped nodes from a snapshot. Returns false if the cluster was already restored from that snapshot. */
-export async function restoreCluster(cluster: NamespacesOptions, file: string): Promise<boolean> {
+export async function restoreCluster(
+  cluster: NamespacesOptions,
+  file: string,
+  migrate?: MigrateDisks,
+): Promise<boolean> {
   // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
   const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
   if (!canUseHost && !existsSync(currentRootfs(cacheOf(cluster.stateDirectory)))) await ensureImages(cluster);
-  return openCluster(file, cluster.stateDirectory, cluster.driver.hostPort, cluster.progress);
+  return openCluster(file, cluster.stateDirectory, cluster.driver.hostPort, cluster.progress, migrate);
 }

@@ -1,7 +1,7 @@
 /** The nodes of release 2.3.0 and older share unpacked layers as hard links, which pods can see. */
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { attempt } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { scriptCommand } from '../../host/shell-script.ts';
 import { discardNodeTemplate } from '../../images/node-images/node-template.ts';
@@ -9,7 +9,13 @@ import { mergeLayersCommand } from '../../images/shared-layers/layer-commands.ts
 import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../../images/shared-layers/layer-store.ts';
 import { isComponentLayer } from '../../images/store/built-in-images.ts';
 import { imagePlaces } from '../../images/store/cluster-images.ts';
-import { sandboxFiles } from '../../cluster-model/state/layout.ts';
+import { isFullDisk } from '../../cluster-model/state/disk-full.ts';
+import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import { StoredPath } from '../../cluster-model/state/stored-file.ts';
+import type { Migration, MigrationContext } from './migration.ts';
+
+/** Releases 2.4.0 and 2.5.0 wrote this file after the conversion. */
+const convertedMarker = new StoredPath('layers-converted');
 
 interface LinkedLayer {
   /** It exceeds the number of snapshots if a cache has links too. */
@@ -36,16 +42,28 @@ async function findLinkedLayers(sandbox: string): Promise<readonly LinkedLayer[]
   return [...layers.values()];
 }
 
-/** Moves such layers to the layer store, once. No node may be running. After a failure, the images are still usable. */
-export async function convertLinkedLayers(sandbox: string, progress: (detail: string) => void): Promise<void> {
-  if (sandboxFiles.layersConverted.existsIn(sandbox)) return;
+/** Moves such layers to the layer store. After a failure, the images are still usable. */
+async function convert(sandbox: string, progress: (detail: string) => void): Promise<void> {
   await discardNodeTemplate(imagePlaces(path.dirname(sandbox)));
   const store = await provideLayerStore(sandbox);
   const layers = await findLinkedLayers(sandbox);
   for (const [index, { treeCount, snapshots }] of layers.entries()) {
-    progress(`converting image layer ${index + 1} of ${layers.length}`);
+    progress(`layer ${index + 1} of ${layers.length}`);
     const method = treeCount > snapshots.length ? 'copy' : 'move';
     await toolboxFor(sandbox).mustRun(mergeLayersCommand(store, method, snapshots));
   }
-  await sandboxFiles.layersConverted.write(sandbox, 'true');
 }
+
+async function migrate({ stateDirectory, progress, signal }: MigrationContext): Promise<void> {
+  const sandbox = sandboxOf(stateDirectory);
+  if (!sandboxFiles.nodes.existsIn(sandbox) || convertedMarker.existsIn(sandbox)) return;
+  try {
+    await progress.phase('image layers converted', (detail) => convert(sandbox, detail));
+  } catch (err) {
+    // A second run can succeed in these cases. In the others, the cluster would never start again.
+    if (signal?.aborted === true || isFullDisk(err)) throw err;
+    progress.note(`Warning: pods see extra links to the files of older images: ${errorMessage(err)}`);
+  }
+}
+
+export const convertLinkedLayers: Migration = { migrate };

@@ -3,7 +3,8 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../cluster.ts';
 import { stateFiles } from '../../cluster-model/state/layout.ts';
-import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
+import { fakeBackend, ownRecord, quietHost } from '../testing/fake-backend.ts';
+import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
 
 /** Creates two clusters with one mount, which the second has inherited as a fork of release 2.5.0 did. */
 async function clustersWithMount({ readOnly = false, authorityOfCopy = 'Y2E=' } = {}) {
@@ -17,6 +18,8 @@ async function clustersWithMount({ readOnly = false, authorityOfCopy = 'Y2E=' } 
     await cluster.start({ inherited: { mounts } });
     const connection = `server: https://127.0.0.1:1\ncertificate-authority-data: ${authority}\n`;
     await stateFiles.connection.write(cluster.stateDirectory, connection);
+    await cluster.stop();
+    await writeRecord(cluster.stateDirectory, { ...ownRecord({ mounts }), migration: 0 });
     return cluster;
   };
   const source = await create('source', 'Y2E=');

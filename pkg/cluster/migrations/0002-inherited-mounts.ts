@@ -9,8 +9,8 @@ import { attempt } from '../../base/errors.ts';
 import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { readConnection } from '../../host/connection.ts';
-import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
 import { defaultStateDirectory, stateFiles } from '../../cluster-model/state/layout.ts';
+import type { Migration, MigrationContext } from './migration.ts';
 
 function authorityOf(stateDirectory: string): string | undefined {
   return attempt(() => /certificate-authority-data: *(\S+)/.exec(readConnection(stateDirectory))?.[1]);
@@ -32,19 +32,26 @@ function sharedMount(writable: readonly HostMount[], source: string): HostMount 
   return writable.find(({ hostPath }) => ofSource.some((mount) => mount.hostPath === hostPath));
 }
 
-/** Throws if the cluster would write to the files of its source, unless the user has named its mounts. */
-export function rejectInheritedMounts(stateDirectory: string, { spec, hasNamedMounts }: ClusterRecord): void {
-  const writable = spec.mounts.filter(({ readOnly }) => !readOnly);
-  if (hasNamedMounts === true || writable.length === 0) return;
+/** Throws if the cluster would write to the files of its source, unless this command names its mounts. */
+function check({ stateDirectory, spec, requested }: MigrationContext): void {
+  const writable = spec?.mounts.filter(({ readOnly }) => !readOnly) ?? [];
+  if (requested.mounts !== undefined || writable.length === 0) return;
   const authority = authorityOf(stateDirectory);
   if (authority === undefined) return;
   for (const source of possibleSources(stateDirectory)) {
     const mount = sharedMount(writable, source);
     if (mount === undefined || authorityOf(source) !== authority) continue;
+    const start = coxswain('start', `--mount=COPY:${mount.nodePath}`);
     throw new ClusterError(
       'boot-failed',
       `this cluster is a copy of the one in ${source}, and would write to its files in ${mount.hostPath}`,
-      advice`copy that directory, and run ${coxswain('start', `--mount=COPY:${mount.nodePath}`)} with all mounts that the cluster needs`,
+      advice`run ${coxswain('stop')}, copy that directory, and run ${start} with all mounts that the cluster needs`,
     );
   }
 }
+
+export const rejectInheritedMounts: Migration = {
+  check,
+  // The start that follows may fail before it records them.
+  changedSettings: ({ requested }) => ({ mounts: requested.mounts }),
+};

@@ -8,6 +8,9 @@ import { quickFlags } from '../../cluster-model/settings/quick-flags.ts';
 import { plannedNodes } from '../../cluster-model/settings/resolve.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 
+// The host's cgroups are not part of these tests.
+jest.mock('../drivers/namespaces/boot.ts', () => ({ killSandbox: jest.fn(), cleanUpSandbox: jest.fn() }));
+
 let directory = '';
 
 beforeEach(() => {
@@ -85,7 +88,7 @@ test('only a command that changes the cluster stores the migrated record', async
   await open().status();
   expect(storedRecord().version).toBe(1);
   await open().start();
-  expect(storedRecord().version).toBe(2);
+  expect(storedRecord().version).toBe(3);
   expect(isCompleteSpec(storedRecord().spec)).toBe(true);
 });
 
@@ -93,13 +96,13 @@ test("the sandbox's files no longer decide the settings of a migrated cluster", 
   writeCluster({ quick: true }, { workers: 0 });
   write('lab/quick.json', ['--kubernetes-version=1.35']);
   const { spec } = await open().start();
-  write('lab/quick.json', ['--kubernetes-version=1.37', '--service-cidr=10.2.0.0/16']);
-  write('lab/runtime', 'docker');
-  write('lab/host-port', '8443');
-  expect(open().spec).toEqual(spec);
+  write('sandbox/quick.json', ['--kubernetes-version=1.37', '--service-cidr=10.2.0.0/16']);
+  write('sandbox/runtime', 'docker');
+  write('sandbox/host-port', '8443');
+  expect(open().spec).toEqual({ ...spec, kubernetesVersion: '1.35' });
   const host = quietHost((context) => new NamespacesBackend(context));
   const { driver } = (await new LocalCluster(directory, host).open()) as NamespacesBackend;
-  expect(driver).toMatchObject({ quick: ['--kubernetes-version=1.35'], runtime: 'containerd', hostPort: 7443 });
+  expect(driver).toMatchObject({ quick: quickFlags(spec), runtime: 'containerd', hostPort: 7443 });
 });
 
 test.each([

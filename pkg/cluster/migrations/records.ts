@@ -11,10 +11,25 @@ import { specOfQuickFlags } from '../../cluster-model/settings/quick-flags.ts';
 import { completeSpec } from '../../cluster-model/settings/resolve.ts';
 import { addOnsOfPhases } from '../../cluster-model/settings/setting-types.ts';
 import { hasRecord } from '../../cluster-model/state/cluster-record.ts';
-import type { ClusterRecord, PartialRecord, StoredRecord } from '../../cluster-model/state/formats.ts';
+import { StoredFile } from '../../cluster-model/state/stored-file.ts';
+import {
+  listFormat,
+  type ClusterRecord,
+  type PartialRecord,
+  type StoredRecord,
+} from '../../cluster-model/state/formats.ts';
 import { kubeadmRanges } from '../../cluster-model/state/kubeadm-ranges.ts';
-import { binFiles, binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../../cluster-model/state/layout.ts';
-import { formerCniPlugins } from './cni-plugins.ts';
+import { binFiles, binOf, sandboxFiles, sandboxOf, stateFiles } from '../../cluster-model/state/layout.ts';
+import { formerSandbox, type SandboxLocation } from './0001-rename-sandbox.ts';
+import { formerCniPlugins } from './0007-cni-plugins.ts';
+import { ownRelease } from './release.ts';
+
+/** The flags that release 1.36.0 created a cluster with. */
+const creationFlags = new StoredFile('begun.json', listFormat<string>());
+
+function findSandbox(stateDirectory: string): SandboxLocation {
+  return formerSandbox(stateDirectory) ?? { root: sandboxOf(stateDirectory), nodeList: sandboxFiles.nodeList };
+}
 
 /** Returns the settings that the control plane was installed with, from its flags. */
 function specOfFirstBoot(root: string, controlPlane: string): ClusterSpec {
@@ -26,17 +41,17 @@ function specOfFirstBoot(root: string, controlPlane: string): ClusterSpec {
 
 /** Adds the settings that the files of a namespaces cluster have. For the nodes, these outrank the record. */
 function withSandboxSettings(stateDirectory: string, { spec, isComplete }: PartialRecord): ClusterSpec {
-  const root = sandboxOf(stateDirectory);
+  const { root, nodeList } = findSandbox(stateDirectory);
   const isRestored = sandboxFiles.saved.existsIn(root);
   if (isComplete && sandboxFiles.hostPort.existsIn(root)) {
-    sandboxFiles.nodeList.require(root);
+    nodeList.require(root);
     if (spec.quick === true && !isRestored) sandboxFiles.quickFlags.require(root);
   }
-  const nodes = sandboxFiles.nodeList.read(root);
+  const nodes = nodeList.read(root);
   if (nodes === undefined) return spec;
   const ofFirstBoot = specOfFirstBoot(root, nodes.find(isControlPlane)?.name ?? '');
   const hasPlugins =
-    binFiles.cniPlugins.existsIn(binOf(stateDirectory)) || formerCniPlugins(cacheOf(stateDirectory)) !== undefined;
+    binFiles.cniPlugins.existsIn(binOf(stateDirectory)) || formerCniPlugins(stateDirectory) !== undefined;
   const fallbacks = { apiPort: sandboxFiles.hostPort.read(root), extraCniPlugins: hasPlugins };
   const ofNodes = {
     ...specOfNodes(nodes),
@@ -48,14 +63,20 @@ function withSandboxSettings(stateDirectory: string, { spec, isComplete }: Parti
   return [fallbacks, spec, hasOwnOrigin ? {} : ofFirstBoot, ofNodes].reduce<ClusterSpec>(withChanges, {});
 }
 
+/** The first migration writes the record before it renames the sandbox, so one with today's name has had a record. */
+function hasLostRecord(stateDirectory: string): boolean {
+  return formerSandbox(stateDirectory) === undefined && !hasRecord(stateDirectory);
+}
+
 /** Returns a record in the current format. It writes nothing, because the user may not own the directory. */
-export function migrateRecord(stateDirectory: string, record: StoredRecord): ClusterRecord {
-  if (record.version === 2) return record;
+export function completeRecord(stateDirectory: string, record: StoredRecord): ClusterRecord {
+  if (record.version === 3) return record;
   const hasSandbox = driverTraits[completeSpec(record.spec).driver].isSelfContained;
   const spec = hasSandbox ? withSandboxSettings(stateDirectory, record) : record.spec;
   return {
     ...record,
-    version: 2,
+    version: 3,
+    ...(hasLostRecord(stateDirectory) ? ownRelease : { migration: 0 }),
     spec: completeSpec(withChanges({ kubernetesVersion: unrecordedVersion }, spec)),
     followsOfflineVariable: spec.offline === undefined,
   };
@@ -66,9 +87,9 @@ export function migrateRecord(stateDirectory: string, record: StoredRecord): Clu
  * cluster of a later release that has lost its record is recovered in the same way.
  */
 export function recordOfSandbox(stateDirectory: string): PartialRecord | undefined {
-  const root = sandboxOf(stateDirectory);
-  if (!sandboxFiles.nodeList.existsIn(root)) return undefined;
-  const flags = sandboxFiles.creationFlags.read(root) ?? [];
+  const { root, nodeList } = findSandbox(stateDirectory);
+  if (!nodeList.existsIn(root)) return undefined;
+  const flags = creationFlags.read(root) ?? [];
   const value = (name: string): string | undefined =>
     flags.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
   const spec: ClusterSpec = {
@@ -81,18 +102,9 @@ export function recordOfSandbox(stateDirectory: string): PartialRecord | undefin
   return { version: 1, spec, isComplete: true };
 }
 
-/** Whether release 1.36.0 created a cluster without noting how, so that it cannot be created again. */
-export function hasUnknownOrigin(stateDirectory: string): boolean {
-  const root = sandboxOf(stateDirectory);
-  const origins = [sandboxFiles.creationFlags, sandboxFiles.saved];
-  return (
-    sandboxFiles.nodeList.existsIn(root) && !hasRecord(stateDirectory) && !origins.some((file) => file.existsIn(root))
-  );
-}
-
 /** Returns the driver whose files are in a state directory. It identifies a cluster without a record. */
 export function driverOfFiles(stateDirectory: string): ClusterSpec['driver'] {
   if (stateFiles.engine.existsIn(stateDirectory)) return 'docker';
   if (stateFiles.vms.existsIn(stateDirectory)) return 'vagrant';
-  return existsSync(sandboxOf(stateDirectory)) ? 'namespaces' : undefined;
+  return existsSync(findSandbox(stateDirectory).root) ? 'namespaces' : undefined;
 }
