@@ -1,22 +1,22 @@
 #!/bin/bash
 # Usage: upgrade-from.sh RELEASE [TYPE...]
 #
-# RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick or docker.
-# While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes,
-# images and CNI plugins through a start, an upgrade, a new worker, a restart and the changes to Kubernetes 1.37 and
-# 1.38. RELEASE must then restore its snapshot whole, or reject it.
+# RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick, docker or
+# docker-stopped. The last two need root. This checkout's build then replaces the package, as npm does. Commands must
+# ask for "coxswain upgrade", and after it the cluster must have its objects, volumes, images and CNI plugins.
 #
-# The type docker needs root.
+# A default or quick cluster also has a fork, which RELEASE has stopped. A start must upgrade it and add a worker. Since
+# 2.3.0, RELEASE builds an image in them, for which it downloads its builder from Debian. Since 2.4.0, it takes a
+# checkpoint.
 #
-# Since 2.3.0, RELEASE also builds an image, except with docker. This checkout builds on that image before and after the
-# upgrade. Both download their builder from Debian. Since 2.4.0, RELEASE also takes a checkpoint and, except with
-# docker, creates a fork.
+# UPGRADE_CACHE is the directory for the nodes of both builds. The default is .cache/upgrade.
 set -euo pipefail
 release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
 [ ! -d "$release" ] || release=$(readlink -f "$release")
 self=$(readlink -f "$0")
 cd "$(dirname "$self")/../.."
 export COXSWAIN_OFFLINE=1
+builds=${UPGRADE_CACHE:-$PWD/.cache/upgrade}
 
 cx() { node "$home/package/dist/coxswain/start.cjs" "$@"; }
 fail() { echo "error: $1" >&2; exit 1; }
@@ -27,6 +27,9 @@ install_package() {
   rm -rf "$home/package"
   mv "$home/new" "$home/package"
 }
+
+# is_since VERSION: compares it with that of RELEASE.
+is_since() { printf '%s\n' "$1" "$version" | sort --version-sort --check=quiet; }
 
 check_data() {
   cx kubectl -n sample rollout status deployment web --timeout=3m
@@ -40,7 +43,8 @@ check_data() {
 
 # load_image NAME: loads a copy of the built-in busybox under this name.
 load_image() {
-  node dist/coxswain/start.cjs internal export-images docker .coxswain/cache/layout busybox:latest > "$home/image.tar"
+  node dist/coxswain/start.cjs internal export-images docker "$builds/checkout/state/cache/layout" busybox:latest \
+    > "$home/image.tar"
   mkdir -p "$home/image"
   tar -C "$home/image" -xf "$home/image.tar"
   sed -i "s|docker.io/library/busybox:latest|$1|" "$home/image/manifest.json"
@@ -48,10 +52,11 @@ load_image() {
   cx load "$home/image.tar"
 }
 
-is_before_2_3() { grep -Eq '"version": "(1\.|2\.[0-2]\.)' "$release/package.json"; }
+is_docker() { [[ $type = docker* ]]; }
 
-# The sandbox of the Docker Engine has no network from which to download a builder.
-can_build() { ! is_before_2_3 && [ "$type" != docker ]; }
+# The sandbox of the Docker Engine has no network from which to download a builder. An ordinary user may lack the
+# subordinate IDs that a build needs.
+can_build() { is_since 2.3.0 && ! is_docker && { [ "$EUID" = 0 ] || grep -qs "^$(id -un):" /etc/subuid; }; }
 
 # build_image TAG BASE: builds the image built:TAG, which adds its tag to the file /builds of BASE.
 build_image() {
@@ -62,152 +67,124 @@ build_image() {
   cx image build --tag "built:$1" "$home/context"
 }
 
-# check_built_images NODE TAG...: each image must have its own tag and the earlier ones in /builds.
-check_built_images() {
-  can_build || return 0
-  local tag expected=''
-  for tag in "${@:2}"; do
-    expected+="$tag "
-    cx kubectl run "built-$tag" --image="built:$tag" --image-pull-policy=Never \
-      --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" --rm -i --restart=Never -- \
-      sh -c 'tr "\n" " " < /builds | grep -x "$0"' "$expected" || fail "built:$tag is missing or wrong on $1"
-  done
+# run_on NODE IMAGE COMMAND...
+run_on() {
+  cx kubectl run "${2/:/-}" --image="$2" --image-pull-policy=Never --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" \
+    --rm -i --restart=Never -- "${@:3}" || fail "$2 is missing or wrong on $1"
 }
 
-# A Docker cluster of 2.0.0 has a container for each node. It cannot be saved, and a new node pulls the loaded images
-# from the control plane.
-has_container_per_node() { [ "$type" = docker ] && grep -q '"version": "2\.0\.0"' "$release/package.json"; }
-
-# The nodes of such a cluster keep the programs of their release, which lack 1.38.
-check_rejects_newer_version() {
-  local output
-  if output=$(cx upgrade --kubernetes-version=1.38 2>&1); then fail 'the change to 1.38 was accepted'; fi
-  [[ $output = *'Kubernetes 1.38: not supported by this cluster'* ]] || fail "unexpected error: $output"
-  output=$(cx start 2>&1)
-  [[ $output != *unfinished* ]] || fail 'the rejected change was recorded'
-  check_version 1.37 'after the rejected change'
-}
-
-# check_images NODE
+# check_images NODE TAG: the loaded image must run, and so must built:TAG, on top of the image that RELEASE has built.
 check_images() {
-  local policy=Never
-  if has_container_per_node; then policy=IfNotPresent; fi
-  for name in before:1 after:1; do
-    cx kubectl run "${name%:*}" --image=$name --image-pull-policy=$policy \
-      --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" --rm -i --restart=Never -- true
-  done
+  run_on "$1" before:1 true
+  can_build || return 0
+  build_image "$2" built:released
+  run_on "$1" built:released grep -x released /builds
+  # shellcheck disable=SC2016 # the pod's shell expands it
+  run_on "$1" "built:$2" sh -c 'tr "\n" " " < /builds | grep -x "released $0 "' "$2"
 }
 
 check_version() {
   [[ $(cx kubectl get node m-k8s -o 'jsonpath={..kubeletVersion}') = v$1.* ]] || fail "the version is not $1 $2"
 }
 
-check_snapshot_in_release() {
-  cx delete
-  install_package "$release"
-  if cx create --from "$home/saved.tar" 2> "$home/errors"; then
-    check_data 'after the earlier release has restored it'
-    check_images w1-k8s
-    check_built_images w1-k8s released installed upgraded restarted
-    cx delete
-  else
-    grep -q 'saved by a newer release' "$home/errors" || fail "the earlier release says: $(< "$home/errors")"
-  fi
-}
-
-has_checkpoints() { ! grep -Eq '"version": "(1\.|2\.[0-3]\.)' "$release/package.json"; }
-
-# The nodes still run the release that has taken the checkpoint.
-check_rollback() {
-  cx kubectl create configmap after-checkpoint
-  cx rollback
-  [[ $(cx kubectl get configmaps) != *after-checkpoint* ]] || fail 'the rollback has kept a ConfigMap'
-}
-
-has_fork() { has_checkpoints && can_build; }
-
-# In 2.4.0, a fork used the build engine of its source.
-check_fork() {
-  (
-    export COXSWAIN_CLUSTER=copy
-    build_image forked built:released
-    check_built_images m-k8s released forked
-    if [ "$type" = default ]; then cx upgrade; fi
-    check_data 'in the fork'
-    cx delete
-  )
-  cx kubectl config use-context coxswain-default
+check_components() {
+  [ "$type" != quick ] || return 0
   local images
-  images=$(cx image list)
-  [[ $images = *released* ]] || fail 'the source has lost its image'
-  [[ $images != *forked* ]] || fail 'the source has the image of its fork'
+  images=$(cx kubectl -n kube-system get pods -l component=kube-apiserver -o 'jsonpath={..spec.containers[*].image}')
+  images+=" $(cx kubectl -n kube-system get daemonsets,deployments -o 'jsonpath={..containers[*].image}')"
+  if tr ' ' '\n' <<< "$images" | grep -v -- "-$(< dist/.release)$"; then fail 'these images are of another build'; fi
 }
 
 containers() { cx kubectl -n sample get pods -o 'jsonpath={..containerID}'; }
 plugins() { cx shell "$1" -- ls /opt/cni/bin; }
 
-check_cluster() {
-  local type=$1 flags=(--workers=0) before had
+# check_upgraded NODE TAG
+check_upgraded() {
+  check_data 'after the upgrade'
+  check_version 1.36 'after the upgrade'
+  check_components
+  check_images "$@"
+  if grep -vxF "$(plugins "$1")" <<< "$former_plugins"; then fail "$1 lacks these CNI plugins"; fi
+}
+
+create_with_release() {
+  local flags=(--workers=0)
   [ "$type" != quick ] || flags+=(--quick)
-  [ "$type" != docker ] || flags+=(--driver=docker)
-  # Since 2.3.0, the default is a later version.
-  is_before_2_3 || flags+=(--kubernetes-version=1.36)
+  ! is_docker || flags+=(--driver=docker)
+  ! is_since 2.3.0 || flags+=(--kubernetes-version=1.36)
   install_package "$release"
   cx create "${flags[@]}"
   cx kubectl apply -f test/repository/releases/stores/29933703/sample.yaml
   cx kubectl -n sample rollout status deployment web --timeout=3m
   cx kubectl -n sample exec deploy/web -- sh -c 'echo kept > /data/note.txt'
-  before=$(containers) had=$(plugins m-k8s)
+  former_plugins=$(plugins m-k8s)
   load_image before:1
   build_image released busybox
-  if has_checkpoints; then cx checkpoint; fi
-  if has_fork; then cx fork default copy; fi
-
-  install_package .
-  if has_fork; then check_fork; fi
-  if has_checkpoints; then check_rollback; fi
-  load_image after:1
-  build_image installed built:released
-  cx start
-  check_data 'after the start'
-  check_version 1.36 'after the start'
-  # A restart is the upgrade of a quick cluster, and a Docker cluster of 2.0.0 has none.
-  if [ "$type" = default ]; then
-    cx upgrade
-    check_data 'after the upgrade'
-    check_version 1.36 'after the upgrade'
-  fi
-  # The nodes of a Docker cluster of 2.0.0 restart once, to get the settings that were added since.
-  [ "$type" = docker ] || [ "$(containers)" = "$before" ] || fail 'the containers have restarted'
-  build_image upgraded built:installed
-  check_built_images m-k8s released installed upgraded
-  cx upgrade --kubernetes-version=1.37
-  check_version 1.37 'after the change'
-  cx start --workers=1
-  check_images w1-k8s
-  cx stop
-  cx start
-  check_data 'after a restart'
-  build_image restarted built:upgraded
-  for node in m-k8s w1-k8s; do
-    check_built_images $node released installed upgraded restarted
-    if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
-  done
-  if has_container_per_node; then
-    check_rejects_newer_version
-    cx delete
-  else
-    # Releases up to 2.2.0 would reject a snapshot of 1.38 for its version alone.
-    cx save "$home/saved.tar"
-    cx upgrade --kubernetes-version=1.38
-    check_version 1.38 'after the second change'
-    check_data 'in 1.38'
-    check_snapshot_in_release
-  fi
-  echo "ok: $type cluster"
+  if is_since 2.4.0; then cx checkpoint; fi
+  [ "$type" != docker-stopped ] || cx stop
+  ! is_docker || return 0
+  cx fork default copy
+  cx stop copy
 }
 
-if [ -n "${home:-}" ] && [ "${2:-}" = --in-engine ]; then check_cluster "$3"; exit; fi
+check_asks_for_upgrade() {
+  local output
+  [[ $(cx list) =~ default\ +Running ]] || fail 'the running cluster is not listed'
+  if output=$(cx "$@" 2>&1); then fail "\"$*\" has used the nodes of another release"; fi
+  [[ $output = *'run "coxswain upgrade'* ]] || fail "\"$*\" says: $output"
+}
+
+upgrade_running_cluster() {
+  local output
+  check_asks_for_upgrade start --workers=1
+  check_asks_for_upgrade shell m-k8s -- true
+  output=$(cx upgrade 2>&1 | tee -a /dev/stderr)
+  [[ $output = *'ok pods stopped'* ]] || fail 'the upgrade has not stopped the pods'
+  [[ $output != *'Warning: '*@(gracefully|killed pods|may be lost|extra links)* ]] || fail 'the upgrade has warned'
+}
+
+check_rollback() {
+  is_since 2.4.0 || return 0
+  cx kubectl create configmap after-checkpoint
+  cx rollback
+  [[ $(cx kubectl get configmaps) != *after-checkpoint* ]] || fail 'the rollback has kept a ConfigMap'
+  check_data 'after the rollback'
+  check_components
+}
+
+check_version_change() {
+  local before
+  before=$(containers)
+  cx upgrade --kubernetes-version=1.37
+  check_version 1.37 'after the change'
+  [ "$(containers)" = "$before" ] || fail 'the change of the version has restarted the containers'
+}
+
+check_stopped_fork() {
+  export COXSWAIN_CLUSTER=copy
+  [[ $(cx list) =~ copy\ +Stopped ]] || fail 'the stopped cluster is not listed'
+  cx start --workers=1
+  check_upgraded w1-k8s forked
+  # In 2.4.0, a fork used the build engine of its source.
+  [[ $(cx image list) != *upgraded* ]] || fail 'the fork has the image of its source'
+  cx delete copy
+}
+
+check_cluster() {
+  local type=$1 former_plugins
+  create_with_release
+  install_package .
+  export COXSWAIN_CLUSTER=default
+  if [ "$type" = docker-stopped ]; then cx start; else upgrade_running_cluster; fi
+  check_upgraded m-k8s upgraded
+  check_rollback
+  check_version_change
+  cx delete default
+  is_docker || check_stopped_fork
+  unset COXSWAIN_CLUSTER
+  [ -z "$(ls -A "$home/coxswain/clusters")" ] || fail "files are left: $(find "$home/coxswain/clusters" | head)"
+  echo "ok: $type cluster of $version"
+}
 
 if [ ! -d "$release" ]; then
   mkdir -p ".cache/releases/$release"
@@ -215,30 +192,38 @@ if [ ! -d "$release" ]; then
   release=$PWD/.cache/releases/$release
   make -C "$release" --no-print-directory dist/coxswain.cjs
 fi
+version=$(node -p 'require(process.argv[1]).version' "$release/package.json")
+if [ "${2:-}" = --in-engine ]; then check_cluster "$3"; exit; fi
+
 home=$(mktemp -d /var/tmp/upgrade-XXXXXX)
 export home XDG_STATE_HOME=$home XDG_CACHE_HOME=$home/cache KUBECONFIG=$home/kubeconfig
 clean_up() {
   if [ -e "$home/engine" ]; then
     test/support/docker/engine.sh stop "$home/engine"
   elif [ -e "$home/package" ]; then
-    cx delete --all > /dev/null
+    COXSWAIN_CLUSTER='' cx delete --all > /dev/null
   fi
   rm -rf "$home"
 }
 trap clean_up EXIT
 
 # The engine's sandbox has no network, so both builds download their packages first.
-XDG_CACHE_HOME=$PWD/.cache/upgrade node dist/coxswain/start.cjs internal build-images
-XDG_CACHE_HOME=$release/.cache/upgrade node "$release/dist/coxswain/start.cjs" cluster images --state-dir="$release/.coxswain"
+XDG_CACHE_HOME=$builds/checkout node dist/coxswain/start.cjs internal build-images --state-dir="$builds/checkout/state"
+build_images=(cluster images)
+[ ! -d "$release/cmd/internal" ] || build_images=(internal build-images)
+XDG_CACHE_HOME=$builds/$version node "$release/dist/coxswain/start.cjs" "${build_images[@]}" \
+  --state-dir="$builds/$version/state"
+
 types=("${@:2}")
 [ $# -gt 1 ] || types=(default quick)
 for type in "${types[@]}"; do
   rm -rf "$home/cache"
-  cp -a --reflink=auto "$release/.cache/upgrade" "$home/cache"
+  mkdir "$home/cache"
+  cp -a --reflink=auto "$builds/$version/coxswain" "$home/cache"
   mkdir -p "$home/cache/coxswain/downloads"
-  find .coxswain/cache/debs -name '*.deb' -exec sha256sum {} + |
+  find "$builds/checkout/state/cache/debs" -name '*.deb' -exec sha256sum {} + |
     while read -r sum file; do cp "$file" "$home/cache/coxswain/downloads/$sum"; done
-  if [ "$type" != docker ]; then check_cluster "$type"; continue; fi
+  if ! is_docker; then check_cluster "$type"; continue; fi
   test/support/docker/engine.sh start "$home/engine"
   test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine "$type"
   test/support/docker/engine.sh stop "$home/engine"
