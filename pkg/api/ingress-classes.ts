@@ -42,3 +42,9 @@ export function servingClass(ingress: Ingress, classes: readonly IngressClass[])
 export function isServedIngress(ingress: Ingress, classes: readonly IngressClass[]): boolean {
   return servingClass(ingress, classes)?.spec?.controller === ingressControllerName;
 }
+
+/** Whether Coxswain's controller serves the class `nginx`, because no other controller has it. */
+export function servesNginxClass(classes: readonly IngressClass[]): boolean {
+  const named = classes.find(({ metadata }) => metadata.name === 'nginx');
+  return (named === undefined ? classes : [named]).some((row) => !isOtherClass(row));
+}

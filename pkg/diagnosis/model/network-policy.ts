@@ -1,10 +1,17 @@
 import { cidrContains, parseCidr } from '../../api/addresses.ts';
+import { servesNginxClass } from '../../api/ingress-classes.ts';
+import { nginxNamespace, proxyPods, selectsIngressNginx } from '../../api/ingress-nginx-peer.ts';
 import { selectorMatches, type Labels } from '../../api/selectors/label-selector.ts';
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { groupBy } from '../../base/collections/group-by.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
-import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../generated/types/networking-v1.ts';
+import type {
+  IngressClass,
+  NetworkPolicy,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+} from '../../generated/types/networking-v1.ts';
 import type { ClusterState, Objects } from '../../history/cluster-state.ts';
 import { objectsOf } from './model.ts';
 
@@ -97,6 +104,12 @@ function inRange(range: string, ip: string): boolean {
   return cidr !== undefined && cidrContains(cidr, ip);
 }
 
+/** Whether a rule for ingress-nginx applies to Coxswain's ingress controller. */
+export function selectsBuiltInProxy(cluster: ClusterState, rule: NetworkPolicyPeer): boolean {
+  if (!selectsIngressNginx(rule, cluster.get(`namespaces//${nginxNamespace}`)?.metadata.labels)) return false;
+  return servesNginxClass(objectsOf<IngressClass>(cluster, 'ingressclasses.networking.k8s.io').map(([, row]) => row));
+}
+
 function matchesPeer(
   cluster: ClusterState,
   policy: NetworkPolicy,
@@ -107,6 +120,8 @@ function matchesPeer(
   if (ipBlock !== undefined)
     return ip === undefined || (inRange(ipBlock.cidr, ip) && !ipBlock.except?.some((range) => inRange(range, ip)));
   if (namespace === '') return false;
+  const isProxy = namespace === proxyPods.namespace && selectorMatches(proxyPods.selector, labels);
+  if (isProxy && selectsBuiltInProxy(cluster, rule)) return true;
   const isInScope =
     namespaceSelector === undefined
       ? namespace === policy.metadata.namespace

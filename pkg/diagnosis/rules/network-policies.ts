@@ -17,6 +17,7 @@ import {
   policyResource,
   portOf,
   rulesForPort,
+  selectsBuiltInProxy,
   type Port,
 } from '../model/network-policy.ts';
 import { relatedIn, type Related } from '../model/related.ts';
@@ -110,8 +111,9 @@ function closedPort(
       `No ingress rule allows port \`${port.number}\`. Policies apply to the pod's port, not to the Service's.`,
       `\`${port.number}\` 포트를 허용하는 인그레스 규칙이 없습니다. 정책은 서비스가 아닌 파드의 포트에 적용됩니다.`,
     );
-  const canMatch = ({ podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer): boolean => {
-    if (ipBlock !== undefined) return true;
+  const canMatch = (peer: NetworkPolicyPeer): boolean => {
+    const { podSelector, namespaceSelector, ipBlock } = peer;
+    if (ipBlock !== undefined || selectsBuiltInProxy(context.cluster, peer)) return true;
     if (namespaceSelector !== undefined)
       return (
         context.unlisted.has('namespaces') ||

@@ -1,3 +1,4 @@
+import { proxyPods } from '../../api/ingress-nginx-peer.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { ingressAddonImage } from '../plan/images.ts';
@@ -5,8 +6,8 @@ import { boundRole } from './rbac-objects.ts';
 import { readyProbes } from './readiness-probes.ts';
 
 const name = 'ingress';
-const namespace = 'kube-system';
-const labels = { 'k8s-app': name };
+const { namespace } = proxyPods;
+const labels = proxyPods.selector.matchLabels;
 const role = 'coxswain:ingress';
 const healthPort = 10254;
 

@@ -171,7 +171,11 @@ export function kubeProxyObjects(
 export const nodeNetworkRules: readonly JsonObject[] = [
   { apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'], verbs: ['get', 'list', 'watch'] },
   { apiGroups: [''], resources: ['nodes/status'], verbs: ['patch'] },
-  { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
+  {
+    apiGroups: ['networking.k8s.io'],
+    resources: ['networkpolicies', 'ingressclasses'],
+    verbs: ['get', 'list', 'watch'],
+  },
 ];
 
 /** Whether the add-ons have the names of kind's, which scripts wait for. */

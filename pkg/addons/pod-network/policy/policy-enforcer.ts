@@ -1,4 +1,5 @@
 import { parseCidr } from '../../../api/addresses.ts';
+import { servesNginxClass } from '../../../api/ingress-classes.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { IpFamily } from '../../../base/ip-address.ts';
 import { jsonText } from '../../../base/json-text.ts';
@@ -7,9 +8,9 @@ import { linkSignal, type LinkedSignal } from '../../../base/signals.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
 import { Informer, type InformerEvent } from '../../../client/informer.ts';
-import { namespaces, networkPolicies, pods } from '../../../client/resources.ts';
+import { ingressClasses, namespaces, networkPolicies, pods } from '../../../client/resources.ts';
 import type { Namespace, Node, Pod } from '../../../generated/types/core-v1.ts';
-import type { NetworkPolicy } from '../../../generated/types/networking-v1.ts';
+import type { IngressClass, NetworkPolicy } from '../../../generated/types/networking-v1.ts';
 import type { CommandRunner, Iptables } from '../../../iptables/iptables.ts';
 import { podRanges } from '../routes.ts';
 import type { RefreshableAttachments } from './cni-results.ts';
@@ -41,6 +42,8 @@ const stopped = 'no network policies';
 interface Watched {
   readonly pods: Informer<Pod>;
   readonly namespaces: Informer<Namespace>;
+  /** The rules do not wait for these, because without them they only allow less. */
+  readonly classes: Informer<IngressClass>;
   readonly attachments: RefreshableAttachments;
   readonly link: LinkedSignal;
   readonly ended: Promise<void>;
@@ -144,7 +147,9 @@ export class PolicyEnforcer implements Runnable, Enforcement {
     const attachments = makeAttachments();
     const podInformer = new Informer(client, pods, { transform: slimPod }, this.#deps);
     const namespaceInformer = new Informer(client, namespaces, {}, this.#deps);
+    const classes = new Informer(client, ingressClasses, {}, this.#deps);
     const again = (): void => this.#queue.add('sync');
+    classes.onChange(again);
     podInformer.onChange((event) => {
       if (this.#isRelevant(event)) again();
     });
@@ -152,13 +157,15 @@ export class PolicyEnforcer implements Runnable, Enforcement {
       if (kind !== 'updated' || jsonText(previous.metadata.labels) !== jsonText(object.metadata.labels)) again();
     });
     attachments.onChange(again);
-    const ended = runServices([podInformer, namespaceInformer, attachments], link.signal).catch((err: unknown) => {
-      logger.warn({ cause: errorMessage(err) }, 'pod watch stopped; retrying');
-      this.#watched = undefined;
-      this.#queue.addAfter('sync', 1_000);
-    });
+    const ended = runServices([podInformer, namespaceInformer, classes, attachments], link.signal).catch(
+      (err: unknown) => {
+        logger.warn({ cause: errorMessage(err) }, 'pod watch stopped; retrying');
+        this.#watched = undefined;
+        this.#queue.addAfter('sync', 1_000);
+      },
+    );
     logger.info({ policies: this.#policies.size }, 'enforcing network policies');
-    return { pods: podInformer, namespaces: namespaceInformer, attachments, link, ended };
+    return { pods: podInformer, namespaces: namespaceInformer, classes, attachments, link, ended };
   }
 
   async #stopWatching(): Promise<void> {
@@ -196,6 +203,7 @@ export class PolicyEnforcer implements Runnable, Enforcement {
       pods: knownPods(views, watched.attachments.list(), this.#nodeName),
       namespaces: new Map(watched.namespaces.list().map(({ metadata }) => [metadata.name, metadata.labels ?? {}])),
       nodeName: this.#nodeName,
+      servesNginxClass: servesNginxClass(watched.classes.list()),
     });
     const input = { plan, podRanges: ranges };
     const isInNft = this.#backend !== 'iptables' && (await this.#tryNft(input));

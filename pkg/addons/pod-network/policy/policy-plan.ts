@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { nginxNamespace, proxyPods, selectsIngressNginx } from '../../../api/ingress-nginx-peer.ts';
 import type { Labels } from '../../../api/selectors/label-selector.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../generated/types/networking-v1.ts';
 import type { IpBlock } from '../../../api/address-ranges.ts';
@@ -42,6 +43,8 @@ export interface PolicyInput {
   /** Labels of each namespace, by name. */
   readonly namespaces: ReadonlyMap<string, Labels>;
   readonly nodeName: string;
+  /** Whether the built-in ingress controller stands in for ingress-nginx. */
+  readonly servesNginxClass?: boolean;
 }
 
 function digest(text: string): string {
@@ -83,20 +86,30 @@ class Planner {
   #peers(namespace: string, peers: readonly NetworkPolicyPeer[]): NonNullable<AllowRule['peers']> {
     const podSets = new Set<string>();
     const blocks: IpBlock[] = [];
-    for (const { ipBlock, podSelector, namespaceSelector } of peers) {
-      if (ipBlock !== undefined) {
-        blocks.push(ipBlock);
+    for (const peer of peers) {
+      if (peer.ipBlock !== undefined) {
+        blocks.push(peer.ipBlock);
         continue;
       }
-      const key = digest(selectorKey(namespace, podSelector, namespaceSelector));
-      podSets.add(key);
-      if (!this.podSets.has(key))
-        this.podSets.set(
-          key,
-          this.#groups.select(namespace, podSelector, namespaceSelector).flatMap(({ addresses }) => addresses),
-        );
+      podSets.add(this.#podSet(namespace, peer));
+      if (this.#input.servesNginxClass && selectsIngressNginx(peer, this.#input.namespaces.get(nginxNamespace))) {
+        podSets.add(this.#podSet(proxyPods.namespace, { podSelector: proxyPods.selector }));
+      }
     }
     return { podSets: [...podSets], blocks };
+  }
+
+  /** Returns the key of the set. */
+  #podSet(namespace: string, { podSelector, namespaceSelector }: NetworkPolicyPeer): string {
+    const key = digest(selectorKey(namespace, podSelector, namespaceSelector));
+    if (!this.podSets.has(key)) {
+      const pods = this.#groups.select(namespace, podSelector, namespaceSelector);
+      this.podSets.set(
+        key,
+        pods.flatMap(({ addresses }) => addresses),
+      );
+    }
+    return key;
   }
 
   #port({ protocol = 'TCP', port, endPort }: NetworkPolicyPort): PortMatch {
