@@ -1,5 +1,6 @@
 /** The annotations of ingress-nginx that Coxswain's ingress controller rejects, apart from the `auth-*` ones. */
 import { annotationPrefix } from './ingress-auth.ts';
+import { parseSnippet, unsupportedDirective } from './nginx-snippets.ts';
 
 /** Returns the values by their names without the prefix. Charts render unset values as empty strings. */
 export function nginxAnnotations(annotations: Readonly<Record<string, string>> = {}): ReadonlyMap<string, string> {
@@ -27,64 +28,18 @@ export function needsRegex(values: ReadonlyMap<string, string>, path: string): b
   return rewriteTarget(values, path) !== undefined || parseFlag(values.get('use-regex')) === true;
 }
 
-export interface Directive {
-  readonly name: string;
-  readonly args: readonly string[];
-}
-
-const snippetToken = /\s+|#.*|"((?:[^"\\]|\\[\s\S])*)"|'((?:[^'\\]|\\[\s\S])*)'|([;{}]|(?:\$\{\w+\}|[^\s;{}])+)/g;
-
-/** Splits nginx configuration into directives. A block's header is one too, with the brace as its last argument. */
-export function parseSnippet(text: string): readonly Directive[] {
-  const directives: Directive[] = [];
-  let words: string[] = [];
-  for (const [, doubleQuoted, singleQuoted, bare] of text.matchAll(snippetToken)) {
-    const word = (doubleQuoted ?? singleQuoted)?.replace(/\\(["'\\])/g, '$1') ?? bare;
-    if (word === undefined) continue;
-    if (bare !== ';') words.push(word);
-    if (bare === ';' || bare === '{') {
-      directives.push({ name: words[0] ?? ';', args: words.slice(1) });
-      words = [];
-    }
-  }
-  return words[0] === undefined ? directives : [...directives, { name: `${words[0]} without a semicolon`, args: [] }];
-}
-
-const snippetDirectives = [
-  'add_header',
-  'more_set_headers',
-  'more_clear_headers',
-  'proxy_hide_header',
-  'proxy_set_header',
-];
-
-/** There is no cache, responses are never buffered, and backends get HTTP/1.1. */
-export function hasNoEffect({ name, args }: Directive): boolean {
-  return (
-    ['proxy_cache_bypass', 'proxy_no_cache', 'proxy_buffering', 'proxy_request_buffering'].includes(name) ||
-    ['proxy_http_version 1.1', 'proxy_cache off', 'proxy_redirect off'].includes([name, ...args].join(' '))
-  );
-}
-
-const unsupported = new Set([
-  'server-snippet',
-  'stream-snippet',
-  'modsecurity-snippet',
-  'custom-headers',
-  'custom-http-errors',
-  'default-backend',
-  'mirror-target',
-  'proxy-ssl-secret',
-]);
+const unsupported = new Set(['stream-snippet', 'modsecurity-snippet', 'mirror-target', 'proxy-ssl-secret']);
 
 const accessChecks = [/^(?:white|allow|deny)list-source-range$/, /^auth-type$/, /^auth-url$/];
 
 function rejection(name: string, value: string, values: ReadonlyMap<string, string>): string | undefined {
   switch (name) {
-    case 'configuration-snippet': {
-      const other = parseSnippet(value).find((row) => !snippetDirectives.includes(row.name) && !hasNoEffect(row));
-      return other && `${other.name} is not supported, only ${snippetDirectives.join(', ')}`;
-    }
+    case 'configuration-snippet':
+    case 'server-snippet':
+    case 'auth-snippet':
+      return unsupportedDirective(name, parseSnippet(value));
+    case 'ssl-prefer-server-ciphers':
+      return parseFlag(value) === false ? 'only "true" is supported' : undefined;
     case 'backend-protocol':
       return /^(?:FCGI|AUTO_HTTP)$/i.test(value) ? `${value} is not supported` : undefined;
     case 'proxy-http-version':
@@ -96,7 +51,8 @@ function rejection(name: string, value: string, values: ReadonlyMap<string, stri
       return value !== '0' && values.get('proxy-buffering') === 'on' ? 'it is not supported' : undefined;
     case 'satisfy': {
       const checks = accessChecks.filter((pattern) => [...values.keys()].some((other) => pattern.test(other)));
-      return value === 'any' && checks.length > 1 ? 'only "all" is supported' : undefined;
+      const hasSnippetCheck = /\b(?:allow|deny)\s/.test(values.get('configuration-snippet') ?? '');
+      return value === 'any' && checks.length + Number(hasSnippetCheck) > 1 ? 'only "all" is supported' : undefined;
     }
     default:
       return unsupported.has(name) ? 'it is not supported' : undefined;

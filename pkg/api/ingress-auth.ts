@@ -11,6 +11,7 @@ const methods = {
     'auth-response-headers',
     'auth-request-redirect',
     'auth-always-set-cookie',
+    'auth-snippet',
   ],
   'auth-tls-secret': [
     'auth-tls-verify-client',
@@ -21,7 +22,7 @@ const methods = {
   ],
 } as const;
 
-/** They tune nginx's connections to the authentication service, and its cache of the responses. */
+/** They tune nginx's connections to the authentication service, and its cache. They need no `auth-url`. */
 const tuning = /^auth-(?:keepalive(?:-requests|-timeout|-share-vars)?|cache-key|cache-duration)$/;
 
 /** Returns the values of the `auth-*` annotations, by their names without the prefix. */

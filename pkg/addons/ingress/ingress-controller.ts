@@ -11,6 +11,7 @@ import { yieldDefaultClass } from './cluster/default-class.ts';
 import { writeIngresses } from './cluster/write-status.ts';
 import { backendsOf } from './haproxy/render.ts';
 import type { Proxy } from './haproxy/proxy.ts';
+import { headerConfigMapsOf } from './ingress/custom-headers.ts';
 import type { IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, ProxyModel } from './model.ts';
 import { authSecretsOf, type IngressPorts } from './ingress/auth-annotations.ts';
@@ -86,10 +87,9 @@ export class IngressController implements LifecycleService {
     const changeCount = this.#changeCount;
     const ingresses = state.ingresses();
     if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
-    await state.watchSecrets(
-      ingresses.filter((row) => isServedIngress(row, state.classes())).flatMap(authSecretsOf),
-      signal,
-    );
+    const served = ingresses.filter((row) => isServedIngress(row, state.classes()));
+    await state.watchSecrets(served.flatMap(authSecretsOf), signal);
+    await state.watchConfigMaps(served.flatMap(headerConfigMapsOf), signal);
     const services = state.services(namespace);
     const own = services.find(({ metadata }) => metadata.name === service);
     const ingress = planIngressFrontend(ingresses, state.classes(), state.view, ports, own, this.#certificate);

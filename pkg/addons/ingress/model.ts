@@ -26,6 +26,8 @@ export interface FrontendPort {
   readonly certificates?: readonly Certificate[];
   /** The server names for which clients are asked for a certificate. A `client-certificate` action checks it. */
   readonly clientCas?: readonly { readonly hostname: string; readonly ca: ClientCa }[];
+  /** The server names that have their own cipher list for TLS 1.2, in OpenSSL's format. */
+  readonly hostCiphers?: readonly { readonly hostname: string; readonly ciphers: string }[];
   /** All clients of the port are asked for a certificate of this CA. */
   readonly portCa?: PortCa;
   /** If set, these decide about each connection first. One that matches none is closed. */
@@ -121,6 +123,8 @@ export interface Backend {
   /** Requests with the same key go to the same endpoint. */
   readonly hashKey?: Template | undefined;
   readonly retries?: Retries | undefined;
+  /** Gets the requests while this backend has no endpoint. */
+  readonly fallback?: Backend | undefined;
 }
 
 /** A cookie that keeps a client on one endpoint. */
@@ -133,11 +137,15 @@ export interface StickyCookie {
   readonly expiresSeconds: number | undefined;
   /** Over HTTPS, it is always secure. */
   readonly isSecure: boolean;
+  /** Whether old browsers, which misread `SameSite=None`, get the cookie without it. */
+  readonly adaptsSameSite: boolean;
+  /** Whether a session moves to another endpoint when its own fails, and not only when that is removed. */
+  readonly movesOnFailure: boolean;
 }
 
 export interface Retries {
   readonly count: number;
-  /** These responses are retried, as well as failed connections. */
+  readonly failures: readonly ('error' | 'timeout' | 'invalid_header')[];
   readonly statuses: readonly number[];
 }
 
@@ -188,7 +196,11 @@ export type Action =
   | { readonly kind: 'forward'; readonly isNginx: boolean }
   /** Mirrors all requests, or a fraction of them, and ignores the response. */
   | { readonly kind: 'mirror'; readonly url: string; readonly share: number }
-  | { readonly kind: 'allow-from' | 'deny-from'; readonly ranges: readonly string[] }
+  | { readonly kind: 'allow-from'; readonly ranges: readonly string[] }
+  | { readonly kind: 'deny-from'; readonly ranges: readonly string[]; readonly except?: readonly string[] }
+  /** Sets the variables that describe the rule of an Ingress. */
+  | { readonly kind: 'describe-rule'; readonly values: Readonly<Record<RuleVariable, string>> }
+  | ErrorPages
   | { readonly kind: 'limit-body'; readonly bytes: number }
   | { readonly kind: 'limit-response-headers'; readonly bytes: number }
   | ({ readonly kind: 'limit-connections' } & ClientLimit)
@@ -214,7 +226,19 @@ export type Action =
   | BasicAuth
   | ExternalAuth
   | ClientCertificateAuth
+  /** Responds with exactly this body. */
+  | { readonly kind: 'return'; readonly status: number; readonly body: string }
   | { readonly kind: 'answer'; readonly status: number; readonly text: string };
+
+/** Replaces the responses that have one of the statuses. */
+export interface ErrorPages {
+  readonly kind: 'error-pages';
+  readonly statuses: readonly number[];
+  /** Responds in place of the backend. If unset, the response is 404. */
+  readonly backend: Backend | undefined;
+  /** If false, only errors of the proxy itself are replaced. */
+  readonly intercepts: boolean;
+}
 
 /** A limit for each client address. Backends with the same zone share it. */
 interface ClientLimit {
@@ -257,6 +281,10 @@ export interface ExternalAuth {
   readonly signIn: Template | undefined;
   /** Whether the service's cookies also reach the client with an error status. */
   readonly alwaysSetsCookies: boolean;
+  /** More headers for the service, by their names in lower case. */
+  readonly requestHeaders: readonly (readonly [name: string, value: Template])[];
+  /** Requests with the same key share a response of the service, for a time that depends on its status. */
+  readonly cache: { readonly key: Template; readonly secondsByStatus: Readonly<Record<string, number>> } | undefined;
 }
 
 export interface ClientCertificateAuth {
@@ -280,7 +308,10 @@ export type TemplatePart =
   | { readonly variable: Variable }
   | { readonly field: 'header' | 'cookie' | 'parameter'; readonly name: string };
 
-/** `portSuffix` and `search` include their colon or question mark, and are empty if the request has none. */
+/**
+ * `portSuffix` and `search` include their colon or question mark, and are empty if the request has none. `trimmedUri`
+ * has no slash at its end.
+ */
 export type Variable =
   | 'scheme'
   | 'host'
@@ -292,9 +323,14 @@ export type Variable =
   | 'query'
   | 'search'
   | 'uri'
+  | 'trimmedUri'
   | 'escapedUri'
   | 'client'
-  | 'requestId';
+  | 'user'
+  | 'requestId'
+  | RuleVariable;
+
+export type RuleVariable = 'namespace' | 'ingress' | 'service' | 'servicePort';
 
 export type Side = 'request' | 'response';
 

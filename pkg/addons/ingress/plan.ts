@@ -1,4 +1,11 @@
-import { ingressControllerName, isServedIngress, requestedClass, servingClass } from '../../api/ingress-classes.ts';
+import {
+  classAnnotation,
+  ingressControllerName,
+  isServedIngress,
+  requestedClass,
+  servingClass,
+} from '../../api/ingress-classes.ts';
+import { checkDns1123Subdomain } from '../../api/names.ts';
 import { sameJson } from '../../base/same-json.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
@@ -26,11 +33,20 @@ function classProblems(
   if (addresses.length > 0 && !sameJson(addresses, ingressAddresses(service))) return [];
   const wanted = requestedClass(ingress);
   const names = classes.map(({ metadata }) => metadata.name).sort();
-  const choose = `set ingressClassName to ${names.join(' or ') || 'the class of an ingress controller'}`;
+  // The API server rejects a new Ingress whose field and annotation differ.
+  const hasAnnotation = ingress.metadata.annotations?.[classAnnotation] !== undefined;
+  const field = hasAnnotation
+    ? `remove the annotation ${classAnnotation} and set ingressClassName`
+    : 'set ingressClassName';
+  const choose = `${field} to ${names.join(' or ') || 'the class of an ingress controller'}`;
+  const isClassName = checkDns1123Subdomain(wanted ?? '').length === 0;
+  const remedies = isClassName
+    ? `${choose}, or create the class with the controller ${ingressControllerName}`
+    : `or ${choose}`;
   const message =
     wanted === undefined
       ? `the Ingress has no class, and no IngressClass is the default; ${choose}`
-      : `IngressClass ${wanted} does not exist; install its controller, ${choose}, or create the class with the controller ${ingressControllerName}`;
+      : `IngressClass ${wanted} does not exist; install its controller, ${remedies}`;
   return [{ ingress, reason: 'IngressClassNotFound', message }];
 }
 
@@ -44,14 +60,20 @@ export function planIngressFrontend(
   fallback: Certificate | undefined,
 ): IngressFrontend {
   const served = ingresses.filter((ingress) => isServedIngress(ingress, classes));
-  const { routes, certificates, clientCas, streams, faults } = planIngresses(
+  const { routes, certificates, clientCas, hostCiphers, streams, faults } = planIngresses(
     served,
     view,
     ports,
     httpsPortsOf(service),
   );
   const all = [...(fallback === undefined ? [] : [fallback]), ...certificates];
-  const https = { port: ports.https, certificates: all, clientCas, ...(streams.length > 0 && { streams }) };
+  const https = {
+    port: ports.https,
+    certificates: all,
+    clientCas,
+    hostCiphers,
+    ...(streams.length > 0 && { streams }),
+  };
   const frontend: Frontend = {
     name: 'ingress',
     ports: [{ port: ports.http }, ...(all.length === 0 ? [] : [https])],

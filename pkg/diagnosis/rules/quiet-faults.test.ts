@@ -49,6 +49,9 @@ function ingress(path: string, annotations: Fields = {}, spec: Fields = {}, name
   );
 }
 
+const fromIngressNginx = policy({
+  ingress: [{ from: [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'ingress-nginx' } } }] }],
+});
 const nginx = (values: Fields): Fields =>
   Object.fromEntries(Object.entries(values).map(([key, value]) => [prefix + key, value]));
 const storageClass = (name: string, provisioner: string): Part =>
@@ -174,7 +177,7 @@ const faults: readonly (readonly [log: string, finding: RegExp, ...parts: Part[]
   ['', /^warning .*literal/, web, ingress('/api/*')],
   ['', /^warning .*`\$2`/, web, ingress('/api', nginx({ 'rewrite-target': '/$2' }))],
   ['', /^warning .*every/, web, ingress('/', nginx({ 'rewrite-target': '/app' }))],
-  ['', /^error .*configuration-snippet.*deny/, web, ingress('/', nginx({ 'configuration-snippet': 'deny all;' }))],
+  ['', /^error .*configuration-snippet.*expires/, web, ingress('/', nginx({ 'configuration-snippet': 'expires 1d;' }))],
   ['', /create the IngressClass `traefik`/, web, ingress('/', {}, { ingressClassName: 'traefik' })],
   ['', /^warning .*prefix/, web, ingress('/api', { 'ingress.kubernetes.io/rewrite-target': '/' })],
   ['', /^warning .*backend-protocol/, exposed({ name: 'https', targetPort: 8443 }), ingress('/')],
@@ -217,6 +220,7 @@ const faults: readonly (readonly [log: string, finding: RegExp, ...parts: Part[]
   ['', /^note .*minAvailable/, budget('b', 'app', { minAvailable: 1 }, { disruptionsAllowed: 0 })],
   ['', /^warning .*more than one/, budget('b', 'app'), budget('c', 'app')],
   ['', /^warning .*`app=app`/, budget('b', 'apps', {}, { expectedPods: 0 })],
+  ['', /^warning .*match no pod or namespace/, web, fromIngressNginx],
   ['', /^warning .*`policyTypes`/, policy({ policyTypes: ['Ingress'], ingress: [{}], egress: [{}] })],
   ['', /^warning .*`app=app`/, policy({ podSelector: { matchLabels: { app: 'apps' } } })],
   [
@@ -243,6 +247,7 @@ faults.forEach(([log, finding, ...parts], index) =>
 
 const healthy: readonly (readonly [log: string, ...parts: Part[]])[] = [
   [denied, granted],
+  ['', web, ourClass, fromIngressNginx],
   ['ERROR: request to http://api/items failed with 500', api],
   ['error: cannot serve on localhost:8080 twice', api],
   ['ERROR ORDER_FAILED: payment of /tmp/a.json was declined', files('/conf', { 'b.json': '' })],

@@ -29,6 +29,7 @@ describeWith(installed('/usr/sbin/haproxy'))('authentication, with a real proxy'
   let cases: IngressCases;
   let authPort: number;
   let checked: IncomingMessage;
+  let checkCount = 0;
 
   beforeAll(async () => {
     rig = new EdgeRig();
@@ -77,6 +78,23 @@ describeWith(installed('/usr/sbin/haproxy'))('authentication, with a real proxy'
     });
     cases.ingress('oauth2', {}, { host: 'signin.test', path: '/oauth2', service: 'auth' });
     cases.ingress('address', { 'auth-url': `http://127.0.0.1:${authPort}`, 'auth-method': 'POST' });
+    cases.ingress('snippet', {
+      'auth-url': url,
+      'auth-snippet': 'proxy_set_header X-Verb $request_method; proxy_set_header Cookie "";',
+    });
+    const counting = createServer((request, response) => {
+      checkCount++;
+      response.writeHead(Number(request.headers['x-status']), { 'x-user': 'alice' }).end();
+    });
+    await rig.serveWith(shop, 'counting', counting);
+    const cached = {
+      'auth-url': 'http://counting.shop.svc:8080',
+      'auth-cache-key': '$remote_user$http_authorization',
+      'auth-response-headers': 'X-User',
+      'auth-keepalive': '10',
+    };
+    cases.ingress('cached', cached);
+    cases.ingress('cached-admin', cached, { host: 'cached.test', path: '/admin' });
     cases.ingress('loop', { 'auth-url': 'http://$host/auth' });
     cases.ingress('denied', { 'denylist-source-range': '127.0.0.0/8' });
     await rig.start();
@@ -159,6 +177,27 @@ describeWith(installed('/usr/sbin/haproxy'))('authentication, with a real proxy'
     expect([checked.method, checked.url]).toEqual(['POST', '/']);
   });
 
+  test('external: a snippet sets and removes headers of the check', async () => {
+    const { seen } = await cases.get('snippet', {
+      method: 'PUT',
+      headers: { 'x-status': '200', 'x-verb': 'a', cookie: 'a=1' },
+    });
+    expect(checked.headers['x-verb']).toBe('PUT');
+    expect(checked.headers.cookie).toBeUndefined();
+    expect(seen?.headers.cookie).toBe('a=1');
+  });
+
+  test('external: a response is cached for its key and its rule', async () => {
+    const get = (authorization: string, status: string, path = '/'): ReturnType<IngressCases['get']> =>
+      cases.get('cached', { path, headers: { authorization, 'x-status': status } });
+    expect((await get('a', '200')).status).toBe(200);
+    expect((await get('a', '403')).seen?.headers['x-user']).toBe('alice');
+    expect(checkCount).toBe(1);
+    expect((await get('a', '403', '/admin')).status).toBe(403);
+    expect((await get('b', '403')).status).toBe(403);
+    expect((await get('b', '200')).status).toBe(200);
+  });
+
   test('a denied source gets 403', async () => {
     expect(await cases.status('denied')).toBe(403);
   });
@@ -197,7 +236,9 @@ describeWith(installed('/usr/sbin/haproxy'))('authentication, with a real proxy'
       [{ 'auth-url': url, 'auth-signin': '/a', 'auth-signin-redirect-param': '(' }, 'a parameter name'],
       [{ 'auth-url': url, 'auth-response-headers': `a${injected}b` }, 'a list of header names'],
       [{ 'auth-url': url, 'auth-response-headers': 'Content-Length' }, 'cannot be passed on'],
-      [{ 'auth-url': url, 'auth-snippet': 'return 200;' }, 'auth-snippet: it is not supported'],
+      [{ 'auth-url': url, 'auth-snippet': 'return 200;' }, 'auth-snippet: return is not supported'],
+      [{ 'auth-url': url, 'auth-snippet': 'proxy_set_header Content-Length 9;' }, 'cannot be set'],
+      [{ 'auth-url': url, 'auth-cache-key': 'a', 'auth-cache-duration': 'long' }, 'auth-cache-duration: it must be'],
       [{ 'auth-tls-secret': 'users' }, 'no certificate in ca.crt'],
       [{ 'auth-tls-secret': 'users', 'auth-tls-match-cn': 'CN=(' }, 'must be a regular expression'],
       [{ ...basic, 'ssl-passthrough': 'true' }, 'cannot be combined'],

@@ -106,6 +106,22 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     ]);
   });
 
+  test.each(['traefik', 'nginx-internal'])('the class %s is served once it exists, as its event says', async (name) => {
+    ingress({ name: 'field', spec: { ingressClassName: name, rules: [rule('a.example.com', row('/', 'web'))] } });
+    rig.server.seed(ingresses, {
+      metadata: { name: 'legacy', namespace: 'shop', annotations: { 'kubernetes.io/ingress.class': name } },
+      spec: { rules: [rule('b.example.com', row('/', 'api'))] },
+    } as never);
+    await rig.until('events', () => rig.events.length === 2);
+    expect(rig.events).toContainEqual(
+      expect.stringContaining('remove the annotation kubernetes.io/ingress.class and set'),
+    );
+    const controller = /create the class with the controller (\S+)$/.exec(rig.events[0] ?? '')?.[1];
+    rig.server.seed(ingressClasses, { metadata: { name }, spec: { controller } } as never);
+    await served('/', 'web /', 'a.example.com');
+    await served('/', 'api /', 'b.example.com');
+  });
+
   test('TLS: the certificate of the host, a redirect to it, and a self-signed one for others', async () => {
     await rig.certificate('shop', 'shop-cert');
     ingress({

@@ -4,13 +4,21 @@ import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
 import { Informer } from '../../../client/informer.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
-import { endpointSlices, ingressClasses, ingresses, namespaces, secrets, services } from '../../../client/resources.ts';
+import {
+  configMaps,
+  endpointSlices,
+  ingressClasses,
+  ingresses,
+  namespaces,
+  secrets,
+  services,
+} from '../../../client/resources.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { Server, ServicePortKey } from '../model.ts';
 import type { Watch } from '../route-source.ts';
 import { serversOf, type ClusterView } from './cluster-view.ts';
 import { trimObject } from './trim-object.ts';
-import { NamedSecrets } from './named-secrets.ts';
+import { NamedObjects } from './named-objects.ts';
 
 const serviceLabel = 'kubernetes.io/service-name';
 const byService = 'service';
@@ -26,7 +34,8 @@ export class ClusterState implements LifecycleService {
   readonly #services;
   readonly #slices;
   readonly #secrets;
-  readonly #namedSecrets: NamedSecrets;
+  readonly #namedSecrets;
+  readonly #namedConfigMaps;
   readonly #namespaces;
   readonly #listeners: (() => void)[] = [];
   readonly #all: readonly Watch[];
@@ -46,7 +55,9 @@ export class ClusterState implements LifecycleService {
     this.#slices = informer(endpointSlices);
     this.#slices.addIndexes({ [byService]: (slice) => [serviceKey(slice)] });
     this.#secrets = informer(secrets, 'type=kubernetes.io/tls');
-    this.#namedSecrets = new NamedSecrets(client, () => this.#listeners.forEach((listener) => listener()), deps);
+    const notify = (): void => this.#listeners.forEach((listener) => listener());
+    this.#namedSecrets = new NamedObjects(client, secrets, notify, deps);
+    this.#namedConfigMaps = new NamedObjects(client, configMaps, notify, deps);
     this.#namespaces = informer(namespaces);
     const own = [this.#ingresses, this.#classes, this.#services, this.#slices, this.#secrets, this.#namespaces];
     this.#all = [...own.map((row) => ({ informer: row })), ...others];
@@ -68,6 +79,7 @@ export class ClusterState implements LifecycleService {
       );
     } finally {
       await this.#namedSecrets.watch(new Set());
+      await this.#namedConfigMaps.watch(new Set());
     }
   }
 
@@ -75,6 +87,12 @@ export class ClusterState implements LifecycleService {
   async watchSecrets(keys: readonly string[], signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     await this.#namedSecrets.watch(new Set(keys), signal);
+  }
+
+  /** Makes these ConfigMaps part of the view. */
+  async watchConfigMaps(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    await this.#namedConfigMaps.watch(new Set(keys), signal);
   }
 
   onChange(listener: () => void): void {
@@ -99,6 +117,7 @@ export class ClusterState implements LifecycleService {
       service: (namespace, name) => this.#services.get(`${namespace}/${name}`),
       secret: (namespace, name) =>
         this.#secrets.get(`${namespace}/${name}`) ?? this.#namedSecrets.get(`${namespace}/${name}`),
+      namedConfigMap: (namespace, name) => this.#namedConfigMaps.get(`${namespace}/${name}`),
       namespaceLabels: (name) => this.#namespaces.get(name)?.metadata.labels,
     };
   }

@@ -1,6 +1,6 @@
 import { trafficEndpoints } from '../../../api/service-backends.ts';
 import type { Labels } from '../../../api/selectors/label-selector.ts';
-import type { Secret, Service, ServicePort } from '../../../generated/types/core-v1.ts';
+import type { ConfigMap, Secret, Service, ServicePort } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { BackendProtocol, Server } from '../model.ts';
 
@@ -9,6 +9,8 @@ export interface ClusterView {
   service(namespace: string, name: string): Service | undefined;
   /** Only Secrets of type kubernetes.io/tls, and those named by an authentication annotation. */
   secret(namespace: string, name: string): Secret | undefined;
+  /** Only ConfigMaps that an annotation names. */
+  namedConfigMap(namespace: string, name: string): ConfigMap | undefined;
   namespaceLabels(name: string): Labels | undefined;
 }
 

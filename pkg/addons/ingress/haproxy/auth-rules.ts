@@ -32,12 +32,28 @@ export function basicAuthRules({ realm, users }: BasicAuth, config: ConfigFiles)
   ];
 }
 
-export function externalAuthRules(auth: ExternalAuth, config: ConfigFiles): readonly string[] {
+/** Returns the address through which lua-script.ts sends a request to a backend. */
+export function subrequestSocket(config: ConfigFiles): string {
   const socket = config.socket('auth');
   config.sections.add(`frontend auth
   bind ${socket} mode 600
   http-request set-var(txn.host) req.hdr(host),field(1,:),lower
   use_backend %[req.hdr(${authHeader})]`);
+  return socket;
+}
+
+function authCacheRules({ cache }: ExternalAuth): readonly string[] {
+  if (cache === undefined) return [];
+  const durations = Object.entries(cache.secondsByStatus).map((pair) => pair.join('='));
+  return [
+    `http-request set-var-fmt(txn.auth_cache_key) ${format(cache.key)}`,
+    `http-request set-var-fmt(txn.auth_cache_durations) ${word(durations.join(','))}`,
+  ];
+}
+
+export function externalAuthRules(auth: ExternalAuth, config: ConfigFiles): readonly string[] {
+  const socket = subrequestSocket(config);
+  const nameList = (names: readonly string[]): string => word(`,${names.join(',')}`);
   const has = (status: string): string => `{ var(txn.auth_status) -m int ${status} }`;
   const isSuccess = auth.alwaysSetsCookies ? '' : ' { status lt 400 }';
   return [
@@ -46,7 +62,11 @@ export function externalAuthRules(auth: ExternalAuth, config: ConfigFiles): read
     `http-request set-var-fmt(txn.auth_host) ${format(auth.host)}`,
     `http-request set-var-fmt(txn.auth_path) ${format(auth.path)}`,
     `http-request set-var-fmt(txn.auth_redirect) ${format(auth.redirect)}`,
-    `http-request lua.check-request ${socket} ${backendName(auth.backend)} ${word(auth.method)} ${word(`,${auth.responseHeaders.join(',')}`)}`,
+    ...auth.requestHeaders.map(
+      ([, value], index) => `http-request set-var-fmt(txn.auth_header${index + 1}) ${format(['=', ...value])}`,
+    ),
+    ...authCacheRules(auth),
+    `http-request lua.check-request ${socket} ${backendName(auth.backend)} ${word(auth.method)} ${nameList(auth.responseHeaders)} ${nameList(auth.requestHeaders.map(([name]) => name))}`,
     auth.signIn === undefined
       ? `${respond(401, 'authentication is required')} if ${has('401')}`
       : `http-request redirect code 302 location ${format(auth.signIn)} if ${has('401')}`,

@@ -1,6 +1,7 @@
-import type { Action, Backend, CrossOriginPolicy } from '../model.ts';
+import type { Action, Backend, CrossOriginPolicy, Retries } from '../model.ts';
 import { basicAuthRules, clientCertificateRules, externalAuthRules } from './auth-rules.ts';
-import type { ConfigFiles } from './config-files.ts';
+import { digestOf, type ConfigFiles } from './config-files.ts';
+import { errorPageRules } from './error-pages.ts';
 import {
   allowOriginsRules,
   formatHeaderRules,
@@ -8,6 +9,7 @@ import {
   limitBodyRules,
   rateLimitRules,
   requireHttpsRules,
+  returnRules,
   rewriteRules,
   stickyCookieRules,
 } from './ingress-rules.ts';
@@ -30,15 +32,24 @@ export function backendRules({ actions = [], ...backend }: Backend, config: Conf
     ...(hashKey === undefined
       ? []
       : [`http-request set-var-fmt(txn.key) ${format(hashKey)}`, 'balance hash var(txn.key)', 'hash-type consistent']),
-    ...(retries === undefined
-      ? []
-      : [`retries ${retries.count}`, ['retry-on conn-failure empty-response', ...new Set(retries.statuses)].join(' ')]),
-    ...actions.flatMap((action) => rulesOf(action, backend.protocol === 'tcp', config)),
+    ...(retries === undefined ? [] : retryRules(retries)),
+    ...actions.flatMap((action) => rulesOf(action, backend, config)),
   ];
 }
 
-function rulesOf(action: Action, isTcp: boolean, config: ConfigFiles): readonly string[] {
-  const deny = isTcp ? 'tcp-request content reject' : 'http-request deny deny_status 403';
+const retryEvents = {
+  error: ['conn-failure', 'empty-response'],
+  timeout: ['conn-failure', 'response-timeout'],
+  invalid_header: ['junk-response'],
+} as const;
+
+function retryRules({ count, failures, statuses }: Retries): readonly string[] {
+  const events = new Set([...failures.flatMap((failure) => retryEvents[failure]), ...statuses]);
+  return [`retries ${count}`, `retry-on ${[...events].join(' ') || 'none'}`];
+}
+
+function rulesOf(action: Action, backend: Backend, config: ConfigFiles): readonly string[] {
+  const deny = backend.protocol === 'tcp' ? 'tcp-request content reject' : 'http-request deny deny_status 403';
   switch (action.kind) {
     case 'set-header':
     case 'add-header':
@@ -54,7 +65,15 @@ function rulesOf(action: Action, isTcp: boolean, config: ConfigFiles): readonly 
     case 'rewrite':
       return rewriteRules(action);
     case 'forward':
-      return forwardRules(action);
+      return forwardRules(action, backend);
+    case 'describe-rule':
+      return Object.entries(action.values).map(
+        ([name, value]) => `http-request set-var(txn.${name}) ${word(`str(${value})`)}`,
+      );
+    case 'error-pages':
+      return errorPageRules(action, config);
+    case 'return':
+      return returnRules(action, config);
     case 'replace-prefix':
       return [replacePrefix(action.prefix, action.value)];
     case 'mirror': {
@@ -66,8 +85,15 @@ function rulesOf(action: Action, isTcp: boolean, config: ConfigFiles): readonly 
     }
     case 'allow-from':
       return [...anyOf('allowed-source', 'src', action.ranges), `${deny} unless allowed-source`];
-    case 'deny-from':
-      return [...anyOf('denied-source', 'src', action.ranges), `${deny} if denied-source`];
+    case 'deny-from': {
+      const { ranges, except = [] } = action;
+      const acl = `denied-${digestOf(JSON.stringify(action))}`;
+      return [
+        ...anyOf(acl, 'src', ranges),
+        ...anyOf(`${acl}-exempt`, 'src', except),
+        `${deny} if ${acl}${except.length === 0 ? '' : ` !${acl}-exempt`}`,
+      ];
+    }
     case 'basic-auth':
       return basicAuthRules(action, config);
     case 'external-auth':

@@ -1,5 +1,5 @@
 /** The rules for the actions that only Ingresses have. */
-import type { Action, StickyCookie } from '../model.ts';
+import type { Action, Backend, StickyCookie } from '../model.ts';
 import { digestOf, type ConfigFiles } from './config-files.ts';
 import { anyOf, escapeRegex, literal, word } from './quoting.ts';
 import { format } from './templates.ts';
@@ -26,14 +26,26 @@ const nginxRules: readonly string[] = [
   'http-response del-header Server',
   // A browser would apply the policy to the HTTP port too, and switch only port 80 to 443.
   "http-after-response set-header Strict-Transport-Security 'max-age=31536000; includeSubDomains' if { ssl_fc } { var(txn.port) -m str 443 }",
-  // nginx responds with 503 only if there is no endpoint, and with 502 if the endpoints refuse the connection.
-  'http-response set-var(txn.has_response) bool(1)',
-  'http-error status 503 content-type text/plain string "no endpoint is available\\n"',
-  'http-after-response set-status 502 if { status 503 } { srv_id -m found } !{ var(txn.has_response) -m bool }',
 ];
 
+/**
+ * nginx responds with 503 only if there is no endpoint. It responds with 502 if the endpoints refuse the connection,
+ * and with 504 if they do not answer. HAProxy does not tell its rules which happened, but the elapsed time does.
+ */
+function connectionFailureRules({ connectTimeoutMs = 0, retries }: Backend): readonly string[] {
+  const hasFailed = '{ status 503 } { srv_id -m found } !{ var(txn.has_response) -m bool }';
+  const timedOutMs = Math.round(connectTimeoutMs * ((retries?.count ?? 0) + 0.5));
+  return [
+    'http-request set-var(txn.start_ms) date(0,ms)',
+    'http-response set-var(txn.has_response) bool(1)',
+    'http-error status 503 content-type text/plain string "no endpoint is available\\n"',
+    `http-after-response set-status 504 if ${hasFailed} { date(0,ms),sub(txn.start_ms) gt ${timedOutMs} }`,
+    `http-after-response set-status 502 if ${hasFailed}`,
+  ];
+}
+
 /** Replaces the headers that describe the client, so that it cannot spoof them. */
-export function forwardRules({ isNginx }: ActionOf<'forward'>): readonly string[] {
+export function forwardRules({ isNginx }: ActionOf<'forward'>, backend: Backend): readonly string[] {
   const headers = {
     'X-Forwarded-For': 'client',
     'X-Real-IP': 'client',
@@ -45,7 +57,9 @@ export function forwardRules({ isNginx }: ActionOf<'forward'>): readonly string[
     'X-Request-ID': 'requestId',
   } as const;
   return [
-    ...(isNginx ? nginxRules : [`http-request del-header '${forwardedNames}' -m reg`]),
+    ...(isNginx
+      ? [...nginxRules, ...connectionFailureRules(backend)]
+      : [`http-request del-header '${forwardedNames}' -m reg`]),
     ...Object.entries(headers).map(([name, variable]) => `http-request set-header ${name} ${format([{ variable }])}`),
   ];
 }
@@ -122,6 +136,11 @@ export function allowOriginsRules({ origins, headers }: ActionOf<'allow-origins'
   ];
 }
 
+export function returnRules({ status, body }: ActionOf<'return'>, config: ConfigFiles): readonly string[] {
+  const content = body === '' ? '' : ` content-type text/html file ${config.addContents('html', body)}`;
+  return [`http-request return status ${status}${content}`];
+}
+
 export function limitBodyRules({ bytes }: ActionOf<'limit-body'>): readonly string[] {
   const limit = Math.min(bytes, Number.MAX_SAFE_INTEGER);
   return [
@@ -157,6 +176,9 @@ export function rateLimitRules(
   ];
 }
 
+/** These treat `SameSite=None` as `Strict`, or drop the cookie. */
+const oldBrowsers = 'Chrome/[456]|CPU iPhone OS 12|iPad; CPU OS 12|^(?!.*Chrome).*Intel Mac OS X 10_14.*Safari';
+
 /** The value is computed from the endpoint's address, so it stays valid when the list of endpoints changes. */
 export function stickyCookieRules(cookie: StickyCookie): readonly string[] {
   const { name, path = '/', domain, sameSite, maxAgeSeconds, expiresSeconds, isSecure } = cookie;
@@ -172,7 +194,15 @@ export function stickyCookieRules(cookie: StickyCookie): readonly string[] {
   return [
     `cookie ${word(name)} insert indirect nocache dynamic`,
     'dynamic-cookie-key endpoint',
+    // HAProxy still chooses another endpoint for each retry of a request that has no session.
+    ...(cookie.movesOnFailure ? [] : ['option redispatch 1000000']),
     `${replace} ${word(['\\1', ...attributes].join('; '))}`,
     `${replace} '\\1\\2; Secure'${isSecure ? '' : ' if { ssl_fc }'}`,
+    ...(cookie.adaptsSameSite
+      ? [
+          `http-request set-var(txn.is_old_browser) bool(1) if { req.fhdr(user-agent) -m reg ${word(oldBrowsers)} }`,
+          `http-after-response replace-header Set-Cookie ${word(`^(${escapeRegex(name)}=.*); SameSite=None(.*)`)} '\\1\\2' if { var(txn.is_old_browser) -m bool }`,
+        ]
+      : []),
   ];
 }

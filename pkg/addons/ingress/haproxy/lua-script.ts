@@ -3,7 +3,7 @@
  * access reports success in a variable.
  */
 
-/** Marks a request to an authentication service, and names its backend. */
+/** Marks a request of the script, to an authentication service or for an error page, and names its backend. */
 export const authHeader = 'x-coxswain-auth';
 /** How many Set-Cookie headers of an authentication service reach the client. */
 export const authCookiesMax = 4;
@@ -135,12 +135,15 @@ core.register_action("check-password", { "http-req" }, function(txn, list)
   txn:set_var("txn.password_ok", true)
 end, 1)`;
 
-/** Sends the request's headers to the proxy's own frontend `auth`, which has validated the response that comes back. */
+/**
+ * Sends the request's headers to the proxy's own frontend `auth`, which has validated the response that comes back. The
+ * cache is emptied when it has 10,000 responses.
+ */
 const checkRequest = `local function escape(text, class)
   return (text:gsub(class, function(character) return ("%%%02X"):format(character:byte()) end))
 end
 
-local function auth_request(txn, backend, method)
+local function auth_request(txn, backend, method, added_names)
   local function clean(name) return escape(txn:get_var(name), "[%c ]") end
   local own = {
     host = clean("txn.auth_host"),
@@ -153,9 +156,16 @@ local function auth_request(txn, backend, method)
     ["x-forwarded-for"] = txn:get_var("txn.client"),
     ["x-sent-from"] = "nginx-ingress-controller",
   }
+  local index = 0
+  for name in added_names:gmatch("[^,]+") do
+    index = index + 1
+    own[name] = txn:get_var("txn.auth_header" .. index):sub(2)
+  end
   local dropped = { ["transfer-encoding"] = true, upgrade = true, expect = true, te = true }
   local lines = { method .. " " .. clean("txn.auth_path") .. " HTTP/1.1" }
-  for name, value in pairs(own) do lines[#lines + 1] = name .. ": " .. escape(value, "%c") end
+  for name, value in pairs(own) do
+    if value ~= "" then lines[#lines + 1] = name .. ": " .. escape(value, "%c") end
+  end
   for name, values in pairs(txn.http:req_get_headers()) do
     if not own[name:gsub("_", "-")] and not dropped[name] then
       for index = 0, #values do lines[#lines + 1] = name .. ": " .. escape(values[index], "[\\r\\n]") end
@@ -175,12 +185,42 @@ local function read_head(socket)
   end
 end
 
-core.register_action("check-request", { "http-req" }, function(txn, address, backend, method, names)
+local function exchange(address, request, reads_body)
   local socket, status, headers = core.tcp(), 100, nil
   socket:settimeout(65)
-  if not socket:connect(address) or not socket:send(auth_request(txn, backend, method)) then status = nil end
+  if not socket:connect(address) or not socket:send(request) then status = nil end
   while status and status < 200 do status, headers = read_head(socket) end
+  local body = status and reads_body and socket:receive("*a")
   socket:close()
+  return status, headers, body
+end
+
+local function cache_seconds(durations, status, headers)
+  for _, header in ipairs(headers) do
+    local is_private = header.name == "cache-control" and (header.value:find("no%-") or header.value:find("private"))
+    if is_private or header.name == "set-cookie" then return nil end
+  end
+  return tonumber(durations:match(status .. "=(%d+)") or durations:match("any=(%d+)") or "")
+end
+
+local auth_cache, auth_cache_count = {}, 0
+
+local function cached_exchange(txn, address, request)
+  local key = txn:get_var("txn.auth_cache_key")
+  local cached = key and auth_cache[key]
+  if cached and core.now().sec < cached.expiry then return cached.status, cached.headers end
+  local status, headers = exchange(address, request)
+  local seconds = key and status and cache_seconds(txn:get_var("txn.auth_cache_durations"), status, headers)
+  if seconds then
+    if auth_cache_count >= 10000 then auth_cache, auth_cache_count = {}, 0 end
+    auth_cache[key] = { status = status, headers = headers, expiry = core.now().sec + seconds }
+    auth_cache_count = auth_cache_count + 1
+  end
+  return status, headers
+end
+
+core.register_action("check-request", { "http-req" }, function(txn, address, backend, method, names, added_names)
+  local status, headers = cached_exchange(txn, address, auth_request(txn, backend, method, added_names))
   if not status then return end
   local passed, cookies = {}, 0
   for name in names:gmatch("[^,]+") do passed[name:gsub("_", "-")] = true end
@@ -196,7 +236,33 @@ core.register_action("check-request", { "http-req" }, function(txn, address, bac
     end
   end
   txn:set_var("txn.auth_status", status)
-end, 4)`;
+end, 5)`;
+
+/** HAProxy's reply must fit into one buffer. */
+const errorPageBytesMax = 240 * 1024;
+
+/** Replaces a response with that of another backend. With HTTP/1.0, the body arrives without chunks. */
+const fetchErrorPage = `local framing = {
+  connection = true, ["content-length"] = true, ["transfer-encoding"] = true, upgrade = true, expect = true,
+  ["x-code"] = true, ["${authHeader}"] = true,
+}
+
+core.register_action("fetch-error-page", { "http-res" }, function(txn, address, backend)
+  local lines = {
+    txn:get_var("txn.error_request") .. " HTTP/1.0", "content-length: 0", "x-code: " .. txn.sf:status(),
+    "${authHeader}: " .. backend,
+  }
+  for line in txn:get_var("txn.error_headers"):gmatch("[^\\r\\n]+") do
+    if not framing[line:match("^[^:]*")] then lines[#lines + 1] = line end
+  end
+  local status, headers, body = exchange(address, table.concat(lines, "\\r\\n") .. "\\r\\n\\r\\n", true)
+  if not status or #(body or "") > ${errorPageBytesMax} then return end
+  local reply = txn:reply({ status = status, body = body or "" })
+  for _, header in ipairs(headers) do
+    if not framing[header.name] then reply:add_header(header.name, header.value) end
+  end
+  txn:done(reply)
+end, 2)`;
 
 /** OpenSSL has verified the chain. HAProxy has no option for its length, so the script counts the certificates. */
 const checkCertificate = `local function der_items(bytes)
@@ -239,6 +305,15 @@ core.register_action("check-certificate", { "http-req" }, function(txn, ca, dept
   txn.http:req_set_header("ssl-client-cert", escape(pem, "[^%w-]"))
 end, 3)`;
 
-const parts = [mirror, normalizePath, limitRequests, limitBody, checkPassword, checkRequest, checkCertificate];
+const parts = [
+  mirror,
+  normalizePath,
+  limitRequests,
+  limitBody,
+  checkPassword,
+  checkRequest,
+  fetchErrorPage,
+  checkCertificate,
+];
 
 export const luaScript = `${parts.join('\n\n')}\n`;

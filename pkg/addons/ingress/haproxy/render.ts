@@ -50,11 +50,14 @@ export function backendsOf({ frontends }: ProxyModel): ReadonlyMap<string, Backe
       streams.flatMap((stream) => (stream.targets === 'http' ? [] : stream.targets)),
     ),
   ]);
-  const backends = targets.flatMap(({ backend }) => [
-    backend,
-    ...(backend.actions ?? []).flatMap((action) => (action.kind === 'external-auth' ? [action.backend] : [])),
-  ]);
+  const backends = targets.flatMap(({ backend }) => withHelpers(backend));
   return new Map(backends.map((backend) => [backendName(backend), backend]));
+}
+
+/** Returns a backend, and those to which it sends requests. */
+function withHelpers(backend: Backend): readonly Backend[] {
+  const helpers = (backend.actions ?? []).map((action) => ('backend' in action ? action.backend : undefined));
+  return [backend, ...[backend.fallback, ...helpers].flatMap((helper) => (helper ? withHelpers(helper) : []))];
 }
 
 const targetsOf = (targets: readonly Target[]): readonly Target[] => {
@@ -108,9 +111,10 @@ const addedBytes = 8 * 1024;
 function bufferSettings(backends: readonly Backend[]): string {
   const actions = backends.flatMap((backend) => backend.actions ?? []);
   if (!actions.some(({ kind }) => kind === 'forward')) return '';
+  const hasErrorPages = actions.some((action) => action.kind === 'error-pages' && action.backend !== undefined);
   const wanted = actions.reduce(
     (bytes, action) => (action.kind === 'limit-response-headers' ? Math.max(bytes, action.bytes) : bytes),
-    headerBytesMin,
+    hasErrorPages ? headerBytesMax : headerBytesMin,
   );
   return `\n  tune.bufsize ${Math.min(wanted, headerBytesMax) + addedBytes}\n  tune.maxrewrite ${addedBytes}`;
 }
@@ -192,9 +196,22 @@ function renderFrontend(frontend: Frontend, options: RenderOptions, config: Conf
     ...(frontend.kind === 'ingress' ? ingressRules : gatewayRules),
     ...lookups(frontend, table, map),
     ...choiceRules(table.groups),
+    ...fallbackRules(frontend),
     'use_backend %[var(txn.backend)] if { var(txn.backend) -m found }',
     'default_backend none',
   ].join('\n  ');
+}
+
+function fallbackRules({ sections }: Frontend): ReadonlySet<string> {
+  const targets = sections.flatMap(({ routes }) => routes.flatMap((route) => targetsOf(route.targets)));
+  return new Set(
+    targets.flatMap(({ backend }) => {
+      if (backend.fallback === undefined) return [];
+      const name = backendName(backend);
+      const isEmpty = `{ var(txn.backend) -m str ${name} } { nbsrv(${name}) eq 0 }`;
+      return [`http-request set-var(txn.backend) str(${backendName(backend.fallback)}) if ${isEmpty}`];
+    }),
+  );
 }
 
 function withTargets(section: Frontend['sections'][number]): Frontend['sections'][number] {

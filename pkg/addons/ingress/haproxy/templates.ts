@@ -12,9 +12,15 @@ const samples: Readonly<Record<Variable, string>> = {
   query: 'query',
   search: 'var(txn.search)',
   uri: 'pathq',
+  trimmedUri: 'pathq,regsub(/$,)',
   escapedUri: 'pathq,url_enc',
   client: 'var(txn.client)',
+  user: 'http_auth_user',
   requestId: 'var(txn.request_id)',
+  namespace: 'var(txn.namespace)',
+  ingress: 'var(txn.ingress)',
+  service: 'var(txn.service)',
+  servicePort: 'var(txn.servicePort)',
 };
 
 const fieldSamples = { header: 'req.fhdr', cookie: 'req.cook', parameter: 'url_param' } as const;

@@ -9,33 +9,45 @@ function caOptions({ authorities, revocations }: ClientCa, config: ConfigFiles):
   return `ca-file ${config.addContents('ca.pem', authorities)}${crl}`;
 }
 
+/** Returns the options of each server name that has its own. */
+function hostOptions(
+  { clientCas = [], hostCiphers = [] }: Omit<FrontendPort, 'port'>,
+  config: ConfigFiles,
+): ReadonlyMap<string, string> {
+  const options = new Map(clientCas.map(({ hostname, ca }) => [hostname, `verify optional ${caOptions(ca, config)}`]));
+  for (const { hostname, ciphers } of hostCiphers) {
+    // HAProxy rejects its whole configuration if its OpenSSL has none of the ciphers. No client can use this one.
+    options.set(hostname, `${options.get(hostname) ?? ''} ciphers PSK-AES128-GCM-SHA256:${ciphers}`.trim());
+  }
+  return options;
+}
+
 /**
- * A server name that requests client certificates has exactly one line. Wildcards exclude it, because HAProxy prefers
- * a wildcard with an ECDSA key to an exact name with an RSA key.
+ * A server name with its own options has exactly one line. Wildcards exclude it, because HAProxy prefers a wildcard
+ * with an ECDSA key to an exact name with an RSA key.
  */
 function certificateLines(
   certificates: readonly Certificate[],
-  clientCas: NonNullable<FrontendPort['clientCas']>,
+  optionsByHost: ReadonlyMap<string, string>,
   config: ConfigFiles,
 ): readonly string[] {
-  const asking = new Set(clientCas.map(({ hostname }) => hostname));
   const line = (pem: string, hosts: readonly string[], options = ''): string => {
-    const excluded = [...asking].filter(
+    const excluded = [...optionsByHost.keys()].filter(
       (name) => !hosts.includes(name) && hosts.some((host) => coversHost(host, name, 'one')),
     );
     return `${config.addContents('pem', pem)} ${options}${[...hosts, ...excluded.map((name) => `!${name}`)].join(' ')}\n`;
   };
   return [
     ...certificates.flatMap(({ pem, hosts }) => {
-      const others = hosts.filter((host) => !asking.has(host));
+      const others = hosts.filter((host) => !optionsByHost.has(host));
       return others.length === 0 && hosts.length > 0 ? [] : [line(pem, others)];
     }),
-    ...clientCas.map(({ hostname, ca }) => {
+    ...[...optionsByHost].map(([hostname, options]) => {
       const own =
         certificates.find(({ hosts }) => hosts.includes(hostname)) ??
         certificates.find(({ hosts }) => hosts.some((host) => coversHost(host, hostname, 'one'))) ??
         certificates.findLast(({ hosts }) => hosts.length === 0);
-      return own === undefined ? '' : line(own.pem, [hostname], `[verify optional ${caOptions(ca, config)}] `);
+      return own === undefined ? '' : line(own.pem, [hostname], `[${options}] `);
     }),
   ];
 }
@@ -47,7 +59,7 @@ export const verifiesClients = ({ clientCas = [], portCa }: Omit<FrontendPort, '
 export function tlsOptions(port: Omit<FrontendPort, 'port'>, config: ConfigFiles): string {
   const { certificates = [], clientCas = [], portCa } = port;
   return [
-    `ssl crt-list ${config.addContents('crt-list', certificateLines(certificates, clientCas, config).join(''))}`,
+    `ssl crt-list ${config.addContents('crt-list', certificateLines(certificates, hostOptions(port, config), config).join(''))}`,
     // A resumed session would keep the result of another host's verification.
     ...(verifiesClients(port) ? ['no-tls-tickets'] : []),
     // The backend's rules reject the request instead, if at all, with an HTTP status.

@@ -1,6 +1,7 @@
 import { parseCidr } from '../../../api/addresses.ts';
 import { parseFlag } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
+import { checkDns1123Subdomain } from '../../../api/names.ts';
 import { parseIp } from '../../../base/ip-address.ts';
 import type { Template } from '../model.ts';
 
@@ -15,6 +16,14 @@ export class InvalidAnnotation extends Error {
 export function validTemplate(name: string, parsed: Template | string): Template {
   if (typeof parsed === 'string') throw new InvalidAnnotation(name, parsed);
   return parsed;
+}
+
+export const isRange = (text: string): boolean => parseCidr(text) !== undefined || parseIp(text) !== undefined;
+
+/** Reads `NAME` or `NAMESPACE/NAME`. As in ingress-nginx by default, another namespace cannot be used. */
+export function localName(reference: string, namespace: string): string | undefined {
+  const name = reference.startsWith(`${namespace}/`) ? reference.slice(namespace.length + 1) : reference;
+  return checkDns1123Subdomain(name).length === 0 ? name : undefined;
 }
 
 const sizeUnits: Readonly<Record<string, number>> = { k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
@@ -70,7 +79,6 @@ export class AnnotationValues {
     const name = names.find((candidate) => this.#values.has(candidate));
     if (name === undefined) return [];
     const ranges = this.list(name);
-    const isRange = (text: string): boolean => parseCidr(text) !== undefined || parseIp(text) !== undefined;
     const wrong = ranges.length === 0 ? this.text(name) : ranges.find((text) => !isRange(text));
     if (wrong !== undefined) throw new InvalidAnnotation(name, `"${wrong}" is not an address range`);
     return ranges;

@@ -1,15 +1,20 @@
+import { createSecureContext } from 'node:tls';
 import { nginxAnnotations, rejectedAnnotation } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
 import { asksForNginx } from '../../../api/ingress-classes.ts';
 import { checkDns1123Subdomain } from '../../../api/names.ts';
+import { parseSnippet } from '../../../api/nginx-snippets.ts';
+import { attempt } from '../../../base/errors.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import { isPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Action, Backend, Side } from '../model.ts';
 import { isNginxAnnotation } from './annotation-names.ts';
-import { AnnotationValues, InvalidAnnotation, validTemplate } from './annotation-values.ts';
+import { AnnotationValues, InvalidAnnotation, localName, validTemplate } from './annotation-values.ts';
 import { backendSettings } from './backend-annotations.ts';
+import { errorSettings, type ErrorSettings } from './default-backend.ts';
 import { crossOrigin, headerActions } from './header-annotations.ts';
-import { parseUrlTemplate } from './templates.ts';
+import { readServerSnippet, readSnippet, type ServerSnippet, type Snippet } from './snippets.ts';
+import { absoluteUrl, parseUrlTemplate } from './templates.ts';
 
 export interface Canary {
   readonly weight: number;
@@ -35,6 +40,13 @@ export interface IngressSettings {
   readonly redirectToHttps: boolean | undefined;
   readonly keepsTrailingSlash: boolean;
   readonly redirectsWww: boolean;
+  readonly hasRelativeRedirects: boolean;
+  readonly ciphers: string | undefined;
+  readonly usesClusterIp: boolean;
+  /** The name of a ConfigMap with response headers. */
+  readonly headerConfigMap: string | undefined;
+  readonly errors: ErrorSettings;
+  readonly serverSnippet: ServerSnippet;
   readonly appRoot: string | undefined;
   readonly forwardedPrefix: string | undefined;
   readonly backend: Backend;
@@ -92,6 +104,10 @@ function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSett
     if (!isNginxAnnotation(name)) values.warn(name, 'ingress-nginx has no such annotation');
   }
   checkRewriteTarget(values);
+  if (values.flag('enable-opentelemetry')) values.warn('enable-opentelemetry', 'the proxy records no traces');
+  const snippet = readSnippet('configuration-snippet', parseSnippet(values.text('configuration-snippet')));
+  const hasRelativeRedirects = values.flag('relative-redirects') === true;
+  const redirects = [...snippet.returns, ...redirection(values)];
   const isHttpsOff = values.flag('ssl-redirect') === false;
   return {
     isNginx,
@@ -102,13 +118,23 @@ function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSett
     redirectToHttps: values.flag('force-ssl-redirect') || (isHttpsOff ? false : undefined),
     keepsTrailingSlash: values.flag('preserve-trailing-slash') ?? !isNginx,
     redirectsWww: values.flag('from-to-www-redirect') === true,
+    hasRelativeRedirects,
+    ciphers: ciphers(values, ingress),
+    usesClusterIp: values.flag('service-upstream') === true,
+    headerConfigMap: headerConfigMap(values, ingress),
+    errors: errorSettings(values),
+    serverSnippet: readServerSnippet(values.text('server-snippet')),
     appRoot: values.matching('app-root', /^\/[!-~]*$/, 'a path'),
     forwardedPrefix: values.matching('x-forwarded-prefix', /^(?:[\w.~/:-]|\$\d)+$/, 'a path'),
     backend: backendSettings(values, isNginx),
-    openActions: [...sizeLimits(values, isNginx), ...crossOrigin(values), ...redirection(values)],
+    openActions: [
+      ...sizeLimits(values, isNginx),
+      ...crossOrigin(values),
+      ...(hasRelativeRedirects ? redirects : redirects.map(withAbsoluteUrl)),
+    ],
     rateLimits: rateLimits(values, `${ingress.metadata.namespace}_${ingress.metadata.name}`),
-    sourceChecks: sourceChecks(values),
-    headerActions: headerActions(values),
+    sourceChecks: sourceChecks(values, snippet),
+    headerActions: headerActions(values, snippet),
     warnings: [...values.warnings, ...otherControllerWarnings(ingress)],
   };
 }
@@ -117,6 +143,38 @@ function otherControllerWarnings({ metadata: { annotations = {} } }: Ingress): r
   return Object.keys(annotations)
     .filter((name) => otherControllers.test(name) && !traefikPorts.test(name))
     .map((name) => `annotation ${name} is ignored: it is for another controller; use the prefix ${annotationPrefix}`);
+}
+
+function withAbsoluteUrl(action: Action): Action {
+  return action.kind === 'redirect-to' ? { ...action, location: absoluteUrl(action.location) } : action;
+}
+
+function headerConfigMap(values: AnnotationValues, { metadata: { namespace = '' } }: Ingress): string | undefined {
+  const reference = values.text('custom-headers');
+  if (reference === undefined) return undefined;
+  const name = localName(reference, namespace);
+  if (name === undefined)
+    throw new InvalidAnnotation('custom-headers', `it must name a ConfigMap in namespace ${namespace}`);
+  return name;
+}
+
+/** nginx applies the list only to TLS 1.2, and so ignores the names of TLS 1.3. */
+function ciphers(values: AnnotationValues, { spec: { rules = [] } }: Ingress): string | undefined {
+  const list = values
+    .text('ssl-ciphers')
+    ?.split(/[:,\s]+/)
+    .filter((name) => !name.startsWith('TLS_'))
+    .join(':');
+  if (list === undefined) return undefined;
+  if (
+    !/^[\w!:+@=.-]{1,2048}$/.test(list) ||
+    attempt(() => createSecureContext({ ciphers: list, ca: [] })) === undefined
+  ) {
+    throw new InvalidAnnotation('ssl-ciphers', 'it selects no cipher of TLS 1.2');
+  }
+  if (rules.length === 0 || rules.some(({ host }) => !host))
+    throw new InvalidAnnotation('ssl-ciphers', 'each rule needs a host');
+  return list;
 }
 
 function checkRewriteTarget(values: AnnotationValues): void {
@@ -156,12 +214,14 @@ function canary(values: AnnotationValues): Canary | undefined {
   };
 }
 
-function sourceChecks(values: AnnotationValues): readonly Action[] {
+/** An allowlist decides about every client, so nginx does not get to the snippet's rules. */
+function sourceChecks(values: AnnotationValues, snippet: Snippet): readonly Action[] {
+  const allowed = values.ranges('allowlist-source-range', 'whitelist-source-range');
   const checks = [
     { kind: 'deny-from', ranges: values.ranges('denylist-source-range') },
-    { kind: 'allow-from', ranges: values.ranges('allowlist-source-range', 'whitelist-source-range') },
+    { kind: 'allow-from', ranges: allowed },
   ] as const;
-  return checks.filter(({ ranges }) => ranges.length > 0);
+  return [...checks.filter(({ ranges }) => ranges.length > 0), ...(allowed.length === 0 ? snippet.sourceChecks : [])];
 }
 
 /** A size of zero means no limit. */

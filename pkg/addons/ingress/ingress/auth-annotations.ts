@@ -1,16 +1,17 @@
 /** The `auth-*` annotations of ingress-nginx. Whatever is wrong with one of them closes the Ingress. */
 import { annotationPrefix, authAnnotationsOf, rejectedAuthAnnotation } from '../../../api/ingress-auth.ts';
-import { checkDns1123Subdomain } from '../../../api/names.ts';
+import { parseSnippet } from '../../../api/nginx-snippets.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import { clientCaOf, type Resolved } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import { authHeader } from '../haproxy/lua-script.ts';
 import { isPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Backend, BasicAuth, ClientCertificateAuth, ExternalAuth, Template } from '../model.ts';
-import { InvalidAnnotation, validTemplate } from './annotation-values.ts';
+import { InvalidAnnotation, localName, validTemplate } from './annotation-values.ts';
 import { usersOf } from './password-file.ts';
 import { isServerAddress } from './service-backend.ts';
-import { parseUrlTemplate } from './templates.ts';
+import { parseUrlTemplate, parseValueTemplate } from './templates.ts';
 
 export interface IngressPorts {
   readonly http: number;
@@ -23,18 +24,13 @@ export interface Authentication {
 }
 
 const framingHeaders = ['host', 'connection', 'content-length', 'transfer-encoding', 'upgrade'];
+const secondsByUnit: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 const serviceHost = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local\.?)?$/;
-
-/** As in ingress-nginx by default, a Secret of another namespace cannot be used. */
-function secretName(reference: string, namespace: string): string | undefined {
-  const name = reference.startsWith(`${namespace}/`) ? reference.slice(namespace.length + 1) : reference;
-  return checkDns1123Subdomain(name).length === 0 ? name : undefined;
-}
 
 /** Returns the `NAMESPACE/NAME` of the Secrets that an Ingress's authentication needs. */
 export function authSecretsOf({ metadata: { namespace = '', annotations = {} } }: Ingress): readonly string[] {
   return ['auth-secret', 'auth-tls-secret'].flatMap((annotation) => {
-    const name = secretName(annotations[annotationPrefix + annotation]?.trim() ?? '', namespace);
+    const name = localName(annotations[annotationPrefix + annotation]?.trim() ?? '', namespace);
     return name === undefined ? [] : [`${namespace}/${name}`];
   });
 }
@@ -97,7 +93,7 @@ class AuthReader {
 
   #fromSecret<T>(annotation: string, read: (secret: Secret) => Resolved<T>): T {
     const namespace = this.#namespace;
-    const name = secretName(this.#text(annotation) ?? '', namespace);
+    const name = localName(this.#text(annotation) ?? '', namespace);
     if (name === undefined) throw new InvalidAnnotation(annotation, `it must name a Secret in namespace ${namespace}`);
     const secret = this.#view.secret(namespace, name);
     const found = secret === undefined ? { fault: 'it does not exist' } : read(secret);
@@ -136,6 +132,35 @@ class AuthReader {
       responseHeaders,
       signIn: this.#signIn(),
       alwaysSetsCookies: this.#oneOf('auth-always-set-cookie', ['false', 'true']) === 'true',
+      requestHeaders: this.#requestHeaders(),
+      cache: this.#cache(),
+    };
+  }
+
+  #requestHeaders(): ExternalAuth['requestHeaders'] {
+    return parseSnippet(this.#text('auth-snippet')).map(({ args }) => {
+      const name = args[0]?.toLowerCase() ?? '';
+      if (args.length !== 2 || !/^[a-z][a-z\d-]*$/.test(name) || [...framingHeaders, authHeader].includes(name)) {
+        throw new InvalidAnnotation('auth-snippet', `the header "${name}" cannot be set`);
+      }
+      return [name, validTemplate('auth-snippet', parseValueTemplate(args[1] ?? ''))];
+    });
+  }
+
+  /** Each entry of the durations is a list of statuses and a time, such as `200 202 5m`. */
+  #cache(): ExternalAuth['cache'] {
+    const key = this.#text('auth-cache-key');
+    if (key === undefined) return undefined;
+    const entries = (this.#text('auth-cache-duration') ?? '200 202 401 5m').split(',').filter((entry) => entry.trim());
+    const durations = entries.flatMap((entry) => {
+      const [, statuses, count, unit = ''] = /^((?:(?:\d{3}|any) +)*)(\d{1,6})([smhd])$/.exec(entry.trim()) ?? [];
+      if (statuses === undefined) throw new InvalidAnnotation('auth-cache-duration', 'it must be like "200 202 5m"');
+      const seconds = Number(count) * (secondsByUnit[unit] ?? 1);
+      return (statuses.match(/\w+/g) ?? ['200', '301', '302']).map((status) => [status, seconds] as const);
+    });
+    return {
+      key: validTemplate('auth-cache-key', parseValueTemplate(key)),
+      secondsByStatus: Object.fromEntries(durations),
     };
   }
 

@@ -5,8 +5,11 @@ import { parseValueTemplate } from './templates.ts';
 
 const protocols: Readonly<Record<string, BackendProtocol>> = { HTTP: 'http', HTTPS: 'https', GRPC: 'h2c', GRPCS: 'h2' };
 const nginxReadTimeoutMs = 60_000;
+const nginxConnectTimeoutMs = 5000;
+const nginxTries = 3;
+const retriedFailures = ['error', 'timeout', 'invalid_header'] as const;
 
-function stickyCookie(values: AnnotationValues): StickyCookie | undefined {
+function stickyCookie(values: AnnotationValues, isNginx: boolean): StickyCookie | undefined {
   if (values.matching('affinity', /^cookie$/, '"cookie"') === undefined) return undefined;
   return {
     name: values.matching('session-cookie-name', /^[\w.~-]+$/, 'a cookie name') ?? 'INGRESSCOOKIE',
@@ -16,19 +19,27 @@ function stickyCookie(values: AnnotationValues): StickyCookie | undefined {
     maxAgeSeconds: values.number('session-cookie-max-age'),
     expiresSeconds: values.number('session-cookie-expires'),
     isSecure: values.flag('session-cookie-secure') === true,
+    adaptsSameSite: values.flag('session-cookie-conditional-samesite-none') === true,
+    movesOnFailure: values.flag('session-cookie-change-on-failure') ?? !isNginx,
   };
 }
 
-function retries(values: AnnotationValues): Retries | undefined {
-  const conditions = values.list('proxy-next-upstream');
+function retries(values: AnnotationValues, isNginx: boolean, readTimeoutMs: number): Retries | undefined {
+  const listed = values.list('proxy-next-upstream');
   const tries = values.number('proxy-next-upstream-tries');
-  if (conditions.length === 0 && tries === undefined) return undefined;
+  if (!isNginx && listed.length === 0 && tries === undefined) return undefined;
+  const conditions = listed.length > 0 ? listed : ['error', 'timeout'];
   const other = conditions.find(
     (text) => !/^(?:off|error|timeout|invalid_header|http_(?:40[34]|50[0234]))$/.test(text),
   );
   if (other !== undefined) throw new InvalidAnnotation('proxy-next-upstream', `${other} is not supported`);
+  // Only timeouts take long enough to use up the time for retries.
+  const timeoutsAllowed = Math.ceil((values.durationMs('proxy-next-upstream-timeout') || Infinity) / readTimeoutMs);
+  const failures = retriedFailures.filter((failure) => conditions.includes(failure));
+  const count = conditions.includes('off') ? 0 : (tries || nginxTries) - 1;
   return {
-    count: conditions.includes('off') ? 0 : (tries || 3) - 1,
+    count: timeoutsAllowed > 1 && failures.includes('timeout') ? Math.min(count, timeoutsAllowed - 1) : count,
+    failures: timeoutsAllowed > 1 ? failures : failures.filter((failure) => failure !== 'timeout'),
     statuses: conditions.filter((text) => text.startsWith('http_')).map((text) => Number(text.slice(-3))),
   };
 }
@@ -39,12 +50,12 @@ export function backendSettings(values: AnnotationValues, isNginx: boolean): Bac
   const serverTimeoutMs = values.durationMs('proxy-read-timeout');
   const hashKey = values.text('upstream-hash-by');
   return {
-    protocol: protocols[protocol?.toUpperCase() ?? ''],
+    protocol: protocols[protocol?.toUpperCase() ?? (isNginx ? 'HTTP' : '')],
     serverTimeoutMs,
     tunnelTimeoutMs: serverTimeoutMs ?? (isNginx ? nginxReadTimeoutMs : undefined),
-    connectTimeoutMs: values.durationMs('proxy-connect-timeout') || undefined,
-    stickyCookie: stickyCookie(values),
+    connectTimeoutMs: values.durationMs('proxy-connect-timeout') || (isNginx ? nginxConnectTimeoutMs : undefined),
+    stickyCookie: stickyCookie(values, isNginx),
     hashKey: hashKey === undefined ? undefined : validTemplate('upstream-hash-by', parseValueTemplate(hashKey)),
-    retries: retries(values),
+    retries: retries(values, isNginx, serverTimeoutMs || nginxReadTimeoutMs),
   };
 }

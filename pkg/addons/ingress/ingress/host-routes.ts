@@ -4,11 +4,10 @@ import { readAnnotations } from './annotations.ts';
 import { canarySplits, type Split } from './canaries.ts';
 import { isRegexRule, pathMatch, patternRanking, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
+import { absoluteUrl } from './templates.ts';
 
 /** A route whose place among equal matches is still open. */
 export type UnorderedRoute = Omit<Route, 'order'>;
-
-const origin: Template = [{ variable: 'scheme' }, '://', { variable: 'authority' }];
 
 export function respondingRoute(hostname: string, path: Match['path'], action: Action): UnorderedRoute {
   return { hostname, match: { path }, targets: [{ weight: 1, backend: { actions: [action] } }] };
@@ -25,7 +24,7 @@ function splitsOf(rule: IngressPath, canaryRule: IngressPath | undefined, contex
 function appRootRoutes(hostname: string, rules: readonly IngressPath[]): readonly UnorderedRoute[] {
   const appRoot = rules.map(({ ingress }) => readAnnotations(ingress).appRoot).find((path) => path !== undefined);
   if (appRoot === undefined || appRoot === '/') return [];
-  const action: Action = { kind: 'redirect-to', status: 302, location: [...origin, appRoot] };
+  const action: Action = { kind: 'redirect-to', status: 302, location: absoluteUrl([appRoot]) };
   return [{ ...respondingRoute(hostname, { kind: 'exact', value: '/' }, action), precedence: Number.MAX_SAFE_INTEGER }];
 }
 
@@ -34,8 +33,10 @@ function slashRoutes(hostname: string, rules: readonly IngressPath[]): readonly 
   const paths = new Set(rules.map(({ path }) => path));
   return rules.flatMap(({ ingress, path }) => {
     const value = path.slice(0, -1);
-    if (!readAnnotations(ingress).isNginx || !/^[!-~]+\/$/.test(path) || paths.has(value)) return [];
-    const location: Template = [...origin, path, { variable: 'search' }];
+    const { isNginx, hasRelativeRedirects } = readAnnotations(ingress);
+    if (!isNginx || !/^[!-~]+\/$/.test(path) || paths.has(value)) return [];
+    const relative: Template = [path, { variable: 'search' }];
+    const location = hasRelativeRedirects ? relative : absoluteUrl(relative);
     return [respondingRoute(hostname, { kind: 'exact', value }, { kind: 'redirect-to', status: 301, location })];
   });
 }
@@ -45,6 +46,19 @@ function notFoundRoutes(hostname: string, rules: readonly IngressPath[]): readon
   if (hostname === '' || !rules.every(({ ingress }) => readAnnotations(ingress).isNginx)) return [];
   const action: Action = { kind: 'answer', status: 404, text: '404 page not found' };
   return [respondingRoute(hostname, { kind: 'prefix', value: '/' }, action)];
+}
+
+/** In nginx, an exact location wins, and then the first pattern. The snippet's patterns precede those of the rules. */
+function snippetRoutes(hostname: string, { snippetOwner }: RuleContext): readonly UnorderedRoute[] {
+  const owner = snippetOwner(hostname);
+  if (owner === undefined) return [];
+  const first = Number.MAX_SAFE_INTEGER - 1;
+  return readAnnotations(owner).serverSnippet.locations.map(({ path, actions }, index) => ({
+    hostname,
+    match: { path },
+    targets: [{ weight: 1, backend: { actions } }],
+    ...(path.kind !== 'start' && { precedence: path.kind === 'exact' ? first : first - 1 - index }),
+  }));
 }
 
 const isCanary = ({ ingress }: IngressPath): boolean => readAnnotations(ingress).canary !== undefined;
@@ -97,6 +111,7 @@ export function hostRoutes(
   });
   return [
     ...appRootRoutes(hostname, rules),
+    ...snippetRoutes(hostname, context),
     ...routes,
     ...(isRegexHost ? [] : slashRoutes(hostname, rules)),
     ...notFoundRoutes(hostname, rules),

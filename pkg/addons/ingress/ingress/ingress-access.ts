@@ -5,8 +5,8 @@ import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import type { Resolved } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { FrontendPort } from '../model.ts';
-import { readAnnotations } from './annotations.ts';
 import { readAuthentication, type Authentication, type IngressPorts } from './auth-annotations.ts';
+import { aliasesByHost } from './locations.ts';
 
 /** A CA fetches these over plain HTTP, from an Ingress that cert-manager creates for the same host. */
 export const isAcmeChallenge = (path: string): boolean => path.startsWith('/.well-known/acme-challenge');
@@ -26,6 +26,7 @@ export class IngressAccess {
   readonly #own = new Map<Ingress, Resolved<Authentication>>();
   readonly #owners = new Map<string, Ingress>();
   constructor(ingresses: readonly Ingress[], view: ClusterView, ports: IngressPorts) {
+    const aliases = aliasesByHost(ingresses);
     for (const ingress of ingresses) this.#own.set(ingress, readAuthentication(ingress, view, ports));
     const verifying = [...this.#own].filter(([{ metadata }, own]) =>
       'fault' in own
@@ -34,7 +35,7 @@ export class IngressAccess {
     );
     for (const ingress of oldestFirst(verifying.map(([row]) => row))) {
       const hosts = (ingress.spec.rules ?? []).map(({ host = '' }) => host);
-      for (const host of [...hosts, ...readAnnotations(ingress).hostAliases])
+      for (const host of [...hosts, ...hosts.flatMap((name) => aliases.get(name) ?? [])])
         if (!this.#owners.has(host) && checkDns1123Subdomain(host.replace(/^\*\./, '')).length === 0)
           this.#owners.set(host, ingress);
     }

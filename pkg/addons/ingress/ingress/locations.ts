@@ -2,7 +2,7 @@
 import { needsRegex } from '../../../api/ingress-annotations.ts';
 import type { Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
 import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
-import type { Match } from '../model.ts';
+import type { Match, RuleVariable } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 
 export interface IngressPath {
@@ -18,18 +18,29 @@ export function ruleHosts({ spec }: Ingress): readonly string[] {
   return [...new Set((spec.rules ?? []).map(({ host = '' }) => host))];
 }
 
-/** Returns the rules of an Ingress, and its default backend. `takenHosts` have rules, and so cannot be aliases. */
-export function rulesOf(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly IngressPath[] {
-  const { hostAliases, isNginx } = readAnnotations(ingress);
+/** Returns the other names of each host. An alias stands for all Ingresses of its host, and cannot have rules. */
+export function aliasesByHost(ingresses: readonly Ingress[]): ReadonlyMap<string, readonly string[]> {
+  const hosts = new Set(ingresses.flatMap(ruleHosts));
+  const aliases = new Map<string, readonly string[]>();
+  for (const ingress of ingresses) {
+    const names = readAnnotations(ingress).hostAliases.filter((alias) => !hosts.has(alias));
+    for (const host of ruleHosts(ingress)) aliases.set(host, [...new Set([...(aliases.get(host) ?? []), ...names])]);
+  }
+  return aliases;
+}
+
+/** Returns the rules of an Ingress, and its default backend. */
+export function rulesOf(ingress: Ingress, aliases: ReadonlyMap<string, readonly string[]>): readonly IngressPath[] {
+  const { isNginx } = readAnnotations(ingress);
   const { rules = [], defaultBackend } = ingress.spec;
-  const aliases = hostAliases.filter((alias) => !takenHosts.has(alias));
+  const namesOf = (host: string): readonly string[] => [host, ...(aliases.get(host) ?? [])];
   const pathRules = rules.flatMap(({ host = '', http }) =>
     (http?.paths ?? []).flatMap(({ path, pathType, backend }) =>
-      [host, ...aliases].map((hostname) => ({ ingress, hostname, path: path || '/', pathType, backend })),
+      namesOf(host).map((hostname) => ({ ingress, hostname, path: path || '/', pathType, backend })),
     ),
   );
   const servesOtherHosts = !isNginx || rules.length === 0;
-  const defaultHosts = new Set([...ruleHosts(ingress), ...aliases, ...(servesOtherHosts ? [''] : [])]);
+  const defaultHosts = new Set([...ruleHosts(ingress).flatMap(namesOf), ...(servesOtherHosts ? [''] : [])]);
   const defaultRules = [...defaultHosts].flatMap((hostname) =>
     defaultBackend === undefined ? [] : [{ ingress, hostname, path: '/', pathType: 'Prefix', backend: defaultBackend }],
   );
@@ -37,6 +48,12 @@ export function rulesOf(ingress: Ingress, takenHosts: ReadonlySet<string>): read
     ...pathRules.map((rule) => ({ ...rule, isDefault: false })),
     ...defaultRules.map((rule) => ({ ...rule, isDefault: true })),
   ];
+}
+
+export function ruleVariables({ ingress, backend: { service } }: IngressPath): Readonly<Record<RuleVariable, string>> {
+  const { namespace = '', name = '' } = ingress.metadata;
+  const servicePort = service?.port?.name || String(service?.port?.number ?? '');
+  return { namespace, ingress: name, service: service?.name ?? '', servicePort };
 }
 
 export function isRegexRule({ ingress, path, isDefault }: IngressPath): boolean {

@@ -7,13 +7,14 @@ import { readAnnotations } from './annotations.ts';
 import type { IngressPorts } from './auth-annotations.ts';
 import { hostRoutes, respondingRoute, type UnorderedRoute } from './host-routes.ts';
 import { IngressAccess, oldestFirst } from './ingress-access.ts';
-import { ruleHosts, rulesOf, type IngressPath } from './locations.ts';
+import { aliasesByHost, ruleHosts, rulesOf, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
 
 export interface IngressPlan {
   readonly routes: readonly Route[];
   readonly certificates: readonly Certificate[];
   readonly clientCas: NonNullable<FrontendPort['clientCas']>;
+  readonly hostCiphers: NonNullable<FrontendPort['hostCiphers']>;
   /** Empty unless a host has TLS passthrough. */
   readonly streams: readonly Stream[];
   readonly faults: readonly IngressProblem[];
@@ -35,7 +36,8 @@ export function planIngresses(
   const ingresses = oldestFirst(unsorted);
   const faults = ingresses.flatMap(annotationProblems);
   const hostnames = new Set(ingresses.flatMap(ruleHosts));
-  const rules = ingresses.flatMap((ingress) => rulesOf(ingress, hostnames));
+  const aliases = aliasesByHost(ingresses);
+  const rules = ingresses.flatMap((ingress) => rulesOf(ingress, aliases));
   const rulesByHost = new Map<string, IngressPath[]>();
   for (const rule of rules) rulesByHost.set(rule.hostname, [...(rulesByHost.get(rule.hostname) ?? []), rule]);
   const context: RuleContext = {
@@ -43,6 +45,7 @@ export function planIngresses(
     access: new IngressAccess(ingresses, view, ports),
     httpsPorts,
     hasCertificate: (rule) => hasCertificate(rule, rulesByHost.get(rule.hostname) ?? []),
+    snippetOwner: (hostname) => oldestWith('server-snippet', rulesByHost.get(hostname) ?? []),
     report: ({ ingress }, problem) => faults.push({ ingress, ...problem }),
   };
   const routes = [
@@ -53,6 +56,11 @@ export function planIngresses(
     routes,
     certificates: ingresses.flatMap((ingress) => certificatesOf(ingress, context)),
     clientCas: context.access.clientCas,
+    hostCiphers: [...rulesByHost].flatMap(([hostname, hostRules]) => {
+      const owner = oldestWith('ssl-ciphers', hostRules);
+      const ciphers = owner && readAnnotations(owner).ciphers;
+      return ciphers === undefined || hostname === '' ? [] : [{ hostname, ciphers }];
+    }),
     streams: streamsOf(
       ingresses.flatMap((ingress) => passedThrough(ingress, rules, context)),
       routes,
@@ -61,11 +69,21 @@ export function planIngresses(
   };
 }
 
+/** Returns the Ingress that decides about an annotation for a whole host. */
+function oldestWith(annotation: string, hostRules: readonly IngressPath[]): Ingress | undefined {
+  return hostRules.find(({ ingress }) => {
+    const { values, canary } = readAnnotations(ingress);
+    return values.has(annotation) && canary === undefined;
+  })?.ingress;
+}
+
 function annotationProblems(ingress: Ingress): IngressProblem[] {
   const { warnings, rejection, canary } = readAnnotations(ingress);
   if (rejection === undefined) return warnings.map((message) => ({ ingress, reason: 'IgnoredAnnotation', message }));
   const result = canary === undefined ? 'requests get status 503' : 'the canary gets no requests';
-  return [{ ingress, reason: 'UnsupportedAnnotation', message: `${rejection}; ${result}` }];
+  return [
+    { ingress, reason: 'UnsupportedAnnotation', message: `${rejection}; ${result} until you remove or change it` },
+  ];
 }
 
 /** For ingress-nginx, any `tls` section in any Ingress of the host counts, even one for other hosts. */
@@ -95,7 +113,12 @@ function wwwRoutes(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly 
   return ruleHosts(ingress).flatMap((host) => {
     const other = host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`;
     if (host === '' || host.startsWith('*') || takenHosts.has(other)) return [];
-    const location: Template = [{ variable: 'scheme' }, `://${host}`, { variable: 'portSuffix' }, { variable: 'uri' }];
+    const location: Template = [
+      { variable: 'scheme' },
+      `://${host}`,
+      { variable: 'portSuffix' },
+      { variable: 'trimmedUri' },
+    ];
     return [respondingRoute(other, { kind: 'prefix', value: '/' }, { kind: 'redirect-to', status: 308, location })];
   });
 }

@@ -1,17 +1,25 @@
 /** What happens to a request that matches a rule, in the order in which ingress-nginx does it. */
 import { rewriteTarget } from '../../../api/ingress-annotations.ts';
+import { annotationPrefix } from '../../../api/ingress-auth.ts';
+import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Action, Backend, HttpsPorts } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
+import { customHeaders } from './custom-headers.ts';
+import { errorPages, resolveDefaultBackend, unavailableHeaders } from './default-backend.ts';
 import { isAcmeChallenge, type IngressAccess } from './ingress-access.ts';
-import { pathPattern, type IngressPath } from './locations.ts';
-import { resolveBackend, type BackendProblem } from './service-backend.ts';
+import { pathPattern, ruleVariables, type IngressPath } from './locations.ts';
+import { resolveBackend, throughClusterIp, type BackendProblem } from './service-backend.ts';
+import { withInheritedHeaders } from './snippets.ts';
+import { hasRuleVariable } from './templates.ts';
 
 export interface RuleContext {
   readonly view: ClusterView;
   readonly access: IngressAccess;
   readonly httpsPorts: HttpsPorts;
   readonly hasCertificate: (rule: IngressPath) => boolean;
+  /** Returns the Ingress whose `server-snippet` applies to a host. */
+  readonly snippetOwner: (hostname: string) => Ingress | undefined;
   readonly report: (rule: Pick<IngressPath, 'ingress'>, problem: BackendProblem) => void;
 }
 
@@ -38,7 +46,53 @@ function authentication(rule: IngressPath, { access, report }: RuleContext): Che
   if (isChallenge && isNginx) return { connection, request: [] };
   const hidePassword: Action = { kind: 'remove-header', on: 'request', name: 'Authorization' };
   const hasPassword = requests.some(({ kind }) => kind === 'basic-auth');
-  return { connection, request: hasPassword ? [...requests, hidePassword] : requests };
+  const request = requests.map((check) => withOwnCache(check, rule));
+  return { connection, request: hasPassword ? [...request, hidePassword] : request };
+}
+
+/** A response of the authentication service counts only for the rule that has asked for it. */
+function withOwnCache(check: Action, { ingress, hostname, path }: IngressPath): Action {
+  if (check.kind !== 'external-auth' || check.cache === undefined) return check;
+  const scope = JSON.stringify([ingress.metadata.uid, hostname, path]);
+  return { ...check, cache: { ...check.cache, key: [scope, ...check.cache.key] } };
+}
+
+/** Returns undefined if the rule must be closed, because a part of its configuration cannot be applied. */
+function responseHeaders(
+  rule: IngressPath,
+  { view, snippetOwner, report }: RuleContext,
+): readonly Action[] | undefined {
+  const { rejection, headerActions } = readAnnotations(rule.ingress);
+  if (rejection !== undefined) return undefined;
+  const close = (problem: string): undefined => {
+    report(rule, { reason: 'UnsupportedAnnotation', message: `${problem}; requests get status 503` });
+  };
+  const owner = snippetOwner(rule.hostname) ?? rule.ingress;
+  const host = readAnnotations(owner);
+  if (host.rejection !== undefined) {
+    const { namespace, name } = owner.metadata;
+    return close(
+      `the server-snippet of Ingress ${namespace}/${name} applies to this host, but it has ${host.rejection}`,
+    );
+  }
+  const custom = customHeaders(rule.ingress, view);
+  if ('fault' in custom) return close(custom.fault);
+  return [...withInheritedHeaders(host.serverSnippet.responseHeaders, headerActions.response), ...custom.value];
+}
+
+function defaultServers(rule: IngressPath, { view, report }: RuleContext): Backend | undefined {
+  const name = readAnnotations(rule.ingress).errors.defaultBackend;
+  if (name === undefined) return undefined;
+  const servers = resolveDefaultBackend(name, rule.ingress.metadata.namespace ?? '', view);
+  if (!('reason' in servers)) return servers;
+  report(rule, { ...servers, message: `annotation ${annotationPrefix}default-backend: ${servers.message}` });
+  return undefined;
+}
+
+function ruleDescription(rule: IngressPath, { snippetOwner }: RuleContext): readonly Action[] {
+  const ingresses = [rule.ingress, snippetOwner(rule.hostname) ?? rule.ingress];
+  const isUsed = ingresses.some((ingress) => [...readAnnotations(ingress).values.values()].some(hasRuleVariable));
+  return isUsed ? [{ kind: 'describe-rule', values: ruleVariables(rule) }] : [];
 }
 
 function httpsRedirect(rule: IngressPath, checks: Checks, context: RuleContext): readonly Action[] {
@@ -66,28 +120,36 @@ function withCookiePath(backend: Backend, { path }: IngressPath): Backend {
 /** `destination` is the rule that names the Service. A canary has only that, and the annotations of `rule`. */
 export function ruleBackend(rule: IngressPath, destination: IngressPath, context: RuleContext): Backend {
   const settings = readAnnotations(rule.ingress);
-  if (settings.rejection !== undefined) return { actions: [unavailable('this Ingress has an unsupported annotation')] };
+  const headers = responseHeaders(rule, context);
+  if (headers === undefined) return { actions: [unavailable('this Ingress has an unsupported annotation')] };
   const checks = authentication(rule, context);
   if (checks === undefined) return { actions: [unavailable('the authentication of this Ingress is invalid')] };
   const toHttps = httpsRedirect(rule, checks, context);
   const verifiesClient = checks.connection.length > 0;
+  const defaults = defaultServers(rule, context);
   const actions: readonly Action[] = [
     { kind: 'forward', isNginx: settings.isNginx },
-    ...settings.headerActions.response,
+    ...ruleDescription(rule, context),
+    ...headers,
     ...(verifiesClient ? [...toHttps, ...checks.connection] : []),
     ...settings.openActions,
     ...(verifiesClient ? [] : toHttps),
+    ...errorPages(rule, settings.errors, defaults),
     ...settings.rateLimits,
     ...settings.sourceChecks,
     ...checks.request,
     ...settings.headerActions.request,
     ...rewrite(rule),
   ];
+  const backendWith = (servers: Backend, more: readonly Action[] = []): Backend => {
+    const protocol = settings.backend.protocol ?? servers.protocol;
+    return { ...withCookiePath(settings.backend, rule), ...servers, protocol, actions: [...actions, ...more] };
+  };
+  const fallback = defaults && backendWith(defaults, unavailableHeaders(rule));
   const servers = resolveBackend(destination.backend, destination.ingress.metadata.namespace ?? '', context.view);
   if ('reason' in servers) {
     context.report(destination, servers);
-    return { actions: [...actions, unavailable('service unavailable')] };
+    return fallback ?? { actions: [...actions, unavailable('service unavailable')] };
   }
-  const protocol = settings.backend.protocol ?? servers.protocol;
-  return { ...withCookiePath(settings.backend, rule), ...servers, protocol, actions };
+  return { ...backendWith(settings.usesClusterIp ? throughClusterIp(servers, context.view) : servers), fallback };
 }

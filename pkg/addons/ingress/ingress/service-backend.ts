@@ -60,3 +60,10 @@ export function resolveBackend(
   if (port !== undefined) return portBackend(service, port);
   return { reason: 'PortNotFound', message: `Service ${key} has no port ${name || number}` };
 }
+
+/** Replaces the endpoints of a Service with its own address, if it has one. */
+export function throughClusterIp({ service, ...backend }: Backend, view: ClusterView): Backend {
+  const address = (service && view.service(service.namespace, service.name)?.spec.clusterIP) ?? '';
+  if (service === undefined || parseIp(address) === undefined) return { service, ...backend };
+  return { ...backend, external: { address, port: service.port } };
+}

@@ -19,7 +19,16 @@ const variables: ReadonlyMap<string, Variable> = new Map([
   ['server_port', 'port'],
   ['req_id', 'requestId'],
   ['request_id', 'requestId'],
+  ['remote_user', 'user'],
+  ['namespace', 'namespace'],
+  ['ingress_name', 'ingress'],
+  ['service_name', 'service'],
+  ['service_port', 'servicePort'],
 ]);
+
+/** Whether a text has a variable that depends on the rule, and not on the request. */
+export const hasRuleVariable = (text: string): boolean =>
+  /\$\{?(?:namespace|ingress_name|service_name|service_port)/.test(text);
 
 function fixedPart(name: string): TemplatePart | undefined {
   const variable = variables.get(name);
@@ -53,4 +62,10 @@ export function parseUrlTemplate(text: string): Template | string {
 export function parseValueTemplate(text: string): Template | string {
   if (text.length > 4096) return 'a value must have at most 4,096 characters';
   return parse(text, (name) => fixedPart(name) ?? fieldPart(name));
+}
+
+/** Completes a URL that is only a path with the request's scheme and host. */
+export function absoluteUrl(url: Template): Template {
+  const isPath = typeof url[0] === 'string' && url[0].startsWith('/');
+  return isPath ? [{ variable: 'scheme' }, '://', { variable: 'authority' }, ...url] : url;
 }

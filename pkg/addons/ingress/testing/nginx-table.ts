@@ -13,6 +13,9 @@ export interface IngressSketch {
 export interface Expected {
   /** `SERVICE PATH` if a backend responds, or else the status. */
   readonly result: string | number;
+  /** The status of a backend's response. */
+  readonly status?: number;
+  readonly text?: string;
   /** Undefined means that the header is absent. `HOST` stands for the row's host. */
   readonly headers?: Readonly<Record<string, string | RegExp | undefined>>;
   /** The headers that the backend has received. */
@@ -128,6 +131,12 @@ const paths: readonly Row[] = [
   },
   { name: 'the older Ingress gets a path', others: [{ paths: ['/ Prefix api'] }], exchanges: [['/', 'web /']], event: 'also has' },
   { name: 'aliases', annotations: { 'server-alias': 'a.HOST, b.HOST' }, exchanges: [[{ host: 'b.HOST' }, 'web /']] },
+  {
+    name: 'an alias stands for all Ingresses of its host',
+    others: [{ paths: ['/b Prefix api'], annotations: { 'server-alias': 'a.HOST' } }],
+    exchanges: [[{ host: 'a.HOST' }, 'web /'], [{ host: 'a.HOST', path: '/b' }, 'api /b']],
+  },
+  { name: 'the appProtocol of a port does not count', paths: ['/ Prefix labeled'], exchanges: [['/', 'labeled /']] },
   { name: 'an ExternalName for another Service', paths: ['/ Prefix alias'], exchanges: [['/x', 'api /x']] },
   { name: 'an ExternalName for the loopback address', paths: ['/ Prefix local'], exchanges: [['/', 503]], event: 'loopback' },
   { name: 'a Service without endpoints', paths: ['/ Prefix empty'], exchanges: [['/', 503]] },
@@ -181,7 +190,15 @@ const redirects: readonly Row[] = [
   {
     name: 'from-to-www-redirect',
     annotations: { 'from-to-www-redirect': 'true' },
-    exchanges: [[{ host: 'www.HOST:8080', path: '/a?b' }, redirect(308, 'http://HOST:8080/a?b')]],
+    exchanges: [[{ host: 'www.HOST:8080', path: '/a?b' }, redirect(308, 'http://HOST:8080/a?b')],
+      [{ host: 'www.HOST', path: '/a/' }, redirect(308, 'http://HOST/a')]],
+  },
+  { name: 'a redirect to a path', annotations: { 'permanent-redirect': '/new' }, exchanges: [['/', redirect(301, 'http://HOST/new')]] },
+  {
+    name: 'relative-redirects',
+    annotations: { 'permanent-redirect': '/new', 'relative-redirects': 'true' },
+    paths: ['/docs/'],
+    exchanges: [['/docs/', redirect(301, '/new')], ['/docs', redirect(301, '/docs/')]],
   },
 ];
 
@@ -238,6 +255,50 @@ const headers: readonly Row[] = [
     ],
   },
   {
+    name: 'CORS skips empty entries and origins without a scheme',
+    annotations: { 'enable-cors': 'true', 'cors-allow-origin': 'a.test:8080, ,app://localhost,' },
+    exchanges: [
+      [withHeaders({ origin: 'a.test:8080' }), { result: 'web /', headers: { [allowOrigin]: undefined } }],
+      [withHeaders({ origin: 'app://localhost' }), { result: 'web /', headers: { [allowOrigin]: 'app://localhost' } }],
+    ],
+    event: 'has no scheme',
+  },
+  {
+    name: 'CORS without a usable origin',
+    annotations: { 'enable-cors': 'true', 'cors-allow-origin': 'a.test' },
+    exchanges: [[{ method: 'OPTIONS', headers: { origin: 'a.test' } }, { result: 'web /', headers: { [allowOrigin]: undefined } }]],
+    event: 'has no scheme',
+  },
+  {
+    name: 'CORS with its own lists, also for a rejected client',
+    annotations: {
+      'enable-cors': 'true', 'cors-allow-methods': 'POST, GET', 'cors-allow-headers': 'DNT', 'cors-max-age': '200',
+      'allowlist-source-range': '192.0.2.1',
+    },
+    exchanges: [['/', {
+      result: 403,
+      headers: { 'access-control-allow-methods': 'POST, GET', 'access-control-allow-headers': 'DNT', 'access-control-max-age': '200' },
+    }]],
+  },
+  {
+    name: 'connection-proxy-header',
+    annotations: { 'connection-proxy-header': 'close' },
+    exchanges: [['/', { result: 'web /', seen: { connection: 'close' } }]],
+  },
+  {
+    name: 'custom-headers has no variables',
+    annotations: { 'custom-headers': 'shop/headers' },
+    exchanges: [[withHeaders({ 'x-respond-with-x-a': 'own' }), { result: 'web /', headers: { 'x-a': '$host 100%' } }]],
+  },
+  {
+    name: 'old browsers get no SameSite=None',
+    annotations: { affinity: 'cookie', 'session-cookie-samesite': 'None', 'session-cookie-conditional-samesite-none': 'true' },
+    exchanges: [
+      [withHeaders({ 'user-agent': 'Mozilla/5.0 (KHTML, like Gecko) Chrome/60.0' }), { result: 'web /', headers: { 'set-cookie': /HttpOnly$/ } }],
+      [withHeaders({ 'user-agent': 'Chrome/120.0' }), { result: 'web /', headers: { 'set-cookie': /SameSite=None$/ } }],
+    ],
+  },
+  {
     name: 'a snippet that sets headers',
     annotations: {
       'configuration-snippet': `
@@ -262,8 +323,8 @@ const headers: readonly Row[] = [
       'proxy-cookie-path': '/ /app/', 'proxy-cookie-domain': 'inner outer',
     },
     exchanges: [[
-      withHeaders({ 'x-respond-with-location': 'http://inner/a', 'x-respond-with-set-cookie': 'a=1; Path=/b; domain=inner' }),
-      { result: 'web /', headers: { location: 'https://outer/a', 'set-cookie': 'a=1; Path=/app/b; domain=outer' } },
+      withHeaders({ 'x-respond-with-location': 'http://inner/a', 'x-respond-with-refresh': '0; url=http://inner/a', 'x-respond-with-set-cookie': 'a=1; Path=/b; domain=inner' }),
+      { result: 'web /', headers: { location: 'https://outer/a', refresh: '0; url=https://outer/a', 'set-cookie': 'a=1; Path=/app/b; domain=outer' } },
     ]],
   },
   {
@@ -314,7 +375,31 @@ const limits: readonly Row[] = [
     exchanges: [[chunked(1024 ** 2 + 1), 413]],
     event: 'proxy-body-size is ignored',
   },
-  { name: 'a read timeout', annotations: { 'proxy-read-timeout': '1', 'proxy-send-timeout': '600' }, paths: ['/ Prefix silent'], exchanges: [['/', 504]] },
+  {
+    name: 'a read timeout',
+    annotations: { 'proxy-read-timeout': '1', 'proxy-send-timeout': '600', 'proxy-next-upstream': 'off' },
+    paths: ['/ Prefix silent'],
+    exchanges: [['/', 504]],
+  },
+  {
+    name: 'a read timeout is retried, except for a POST',
+    annotations: { 'proxy-read-timeout': '1' },
+    paths: ['/ Prefix drowsy'],
+    exchanges: [['/get', 200], [{ method: 'POST', path: '/post' }, 504]],
+  },
+  {
+    name: 'no retry starts after proxy-next-upstream-timeout',
+    annotations: { 'proxy-read-timeout': '1', 'proxy-next-upstream-timeout': '1' },
+    paths: ['/ Prefix drowsy'],
+    exchanges: [['/late', 504]],
+  },
+  {
+    name: 'an endpoint that accepts no connections',
+    annotations: { 'proxy-connect-timeout': '1', 'proxy-next-upstream-tries': '1' },
+    paths: ['/ Prefix stuck'],
+    exchanges: [['/', 504]],
+  },
+  { name: 'limit-rps', annotations: { 'limit-rps': '1', 'limit-burst-multiplier': '0', 'limit-allowlist': '127.0.0.1' }, exchanges: [['/', 'web /'], ['/', 'web /']] },
   {
     name: 'the paths of an Ingress share a rate limit',
     annotations: { 'limit-rpm': '1', 'limit-burst-multiplier': '2', 'limit-connections': '1' },
@@ -334,6 +419,105 @@ const limits: readonly Row[] = [
     paths: ['/ Prefix flaky'],
     exchanges: [['/', 200]],
   },
+];
+
+const respondWith = (status: number, path = '/'): Partial<EdgeRequest> => ({
+  path,
+  headers: { 'x-respond-status': String(status), accept: 'text/html' },
+});
+
+// biome-ignore format: one request per line
+const errors: readonly Row[] = [
+  {
+    name: 'default-backend serves a Service that has no endpoints, or does not exist',
+    annotations: { 'default-backend': 'api' },
+    paths: ['/', '/empty Prefix empty', '/missing Prefix missing'],
+    exchanges: [
+      [respondWith(404), { result: 'web /', seen: { 'x-code': undefined } }],
+      [respondWith(200, '/empty/a'), {
+        result: 'api /empty/a',
+        seen: { 'x-code': '503', 'x-format': 'text/html', 'x-namespace': 'shop', 'x-service-name': 'empty', 'x-service-port': '8080' },
+      }],
+      ['/missing', { result: 'api /missing', seen: { 'x-service-name': 'missing', 'x-ingress-name': /^row/ } }],
+    ],
+    event: 'shop/missing does not exist',
+  },
+  { name: 'a missing default-backend', annotations: { 'default-backend': 'gone' }, exchanges: [['/', 'web /']], event: 'default-backend: ' },
+  {
+    name: 'custom-http-errors takes its pages from the default backend',
+    annotations: { 'custom-http-errors': '404, 500', 'default-backend': 'api', 'rewrite-target': '/inner' },
+    exchanges: [
+      [respondWith(404, '/a?b'), {
+        result: 'api /?b',
+        status: 404,
+        seen: { 'x-code': '404', 'x-format': 'text/html', 'x-original-uri': '/a?b', 'x-service-name': 'web', host: 'HOST', 'x-coxswain-auth': undefined },
+      }],
+      [{ ...respondWith(500), method: 'POST', body: 'text' }, { result: 'api /', status: 500 }],
+      [respondWith(400), 'web /inner'],
+    ],
+  },
+  {
+    name: 'a large error page, which has its own status',
+    annotations: { 'custom-http-errors': '404,502', 'default-backend': 'page' },
+    exchanges: [[respondWith(404), { result: 200, text: 'p'.repeat(200_000) }], [{ ...respondWith(404), method: 'HEAD' }, 200]],
+    event: 'with status 502 keep their plain text',
+  },
+  {
+    name: 'custom-http-errors gives 404 without a default backend',
+    annotations: { 'custom-http-errors': '500,503' },
+    paths: ['/', '/empty Prefix empty'],
+    exchanges: [[respondWith(500), 404], ['/empty', 404], [respondWith(502), 'web /']],
+  },
+  {
+    name: 'disable-proxy-intercept-errors',
+    annotations: { 'custom-http-errors': '503', 'disable-proxy-intercept-errors': 'true' },
+    paths: ['/', '/empty Prefix empty'],
+    exchanges: [[respondWith(503), { result: 'web /', status: 503 }], ['/empty', 404]],
+  },
+];
+
+const snippet = (text: string): IngressSketch => ({ annotations: { 'configuration-snippet': text } });
+
+// biome-ignore format: one request per line
+const snippets: readonly Row[] = [
+  { name: 'deny all', ...snippet('deny all;'), exchanges: [['/', 403]] },
+  { name: 'an allow before a deny', ...snippet('deny 192.0.2.1; allow 127.0.0.0/8; deny all;'), exchanges: [['/', 'web /']] },
+  { name: 'an allow after a deny', ...snippet('allow 192.0.2.1; deny 127.0.0.1; allow all;'), exchanges: [['/', 403]] },
+  { name: 'a return comes before a deny', ...snippet('deny all; return 200 "a\\n100%";'), exchanges: [['/', { result: 200, text: 'a\n100%' }]] },
+  { name: 'a return that redirects', ...snippet('return 301 https://new.test$request_uri;'), exchanges: [['/a', redirect(301, 'https://new.test/a')]] },
+  {
+    name: 'the variables of a rule',
+    ...snippet('more_set_input_headers "X-To: $service_name.$namespace:$service_port"; more_clear_input_headers X-A;'),
+    paths: ['/', '/api Prefix api'],
+    exchanges: [
+      [withHeaders({ 'x-a': 'a' }), { result: 'web /', seen: { 'x-to': 'web.shop:8080', 'x-a': undefined } }],
+      ['/api', { result: 'api /api', seen: { 'x-to': 'api.shop:8080' } }],
+    ],
+  },
+  {
+    name: 'a server-snippet applies to all Ingresses of its host',
+    annotations: {
+      'server-snippet': `
+        more_set_headers "X-A: a"; add_header X-B b;
+        location /api/admin { deny all; }
+        location = /ping { access_log off; return 204; }
+        location ~* \\.env$ { allow 127.0.0.1; deny all; }`,
+    },
+    others: [{ paths: ['/api Prefix api'], ...snippet('add_header X-C c;') }],
+    exchanges: [
+      ['/', { result: 'web /', headers: { 'x-a': 'a', 'x-b': 'b' } }],
+      ['/api', { result: 'api /api', headers: { 'x-a': 'a', 'x-b': undefined, 'x-c': 'c' } }],
+      ['/api/admin/x', 403], ['//api/%61dmin', 403], ['/ping', 204], ['/ping/', 'web /ping/'], ['/api/admin/.ENV', 404],
+    ],
+  },
+  ...['location /a { proxy_pass http://a; }', 'location @a { deny all; }', 'location /a { deny all;', '} deny all;'].map((text): Row => ({
+    name: `the server-snippet ${text} closes its whole host`,
+    annotations: { 'server-snippet': text },
+    paths: ['/a'],
+    others: [{ paths: ['/ Prefix api'] }],
+    exchanges: [['/a', 503], ['/', 503]],
+    event: 'applies to this host',
+  })),
 ];
 
 const canary = (annotations: Readonly<Record<string, string>>): readonly IngressSketch[] => [
@@ -369,6 +553,20 @@ const canaries: readonly Row[] = [
       [toApp({ cookie: 's-canary=never' }), 'web /app/x'],
     ],
   },
+  {
+    name: 'a canary with a header value, whose sessions can change sides',
+    annotations: { affinity: 'cookie', 'session-cookie-name': 's' },
+    paths: ['/app'],
+    others: canary({ 'canary-by-header': 'x-c', 'canary-by-header-value': 'on', 'affinity-canary-behavior': 'legacy' }),
+    exchanges: [[toApp({ 'x-c': 'on' }), 'api /app/x'], [toApp({ 'x-c': 'always', cookie: 's-canary=always' }), 'web /app/x']],
+  },
+  {
+    name: 'a canary with an invalid pattern gets no requests',
+    paths: ['/app'],
+    others: canary({ 'canary-by-header': 'x-c', 'canary-by-header-pattern': '[', 'canary-by-cookie': 'c' }),
+    exchanges: [[toApp({ 'x-c': 'a', cookie: 'c=always' }), 'web /app/x']],
+    event: 'the canary gets no requests',
+  },
   { name: 'a canary alone', annotations: { canary: 'true' }, exchanges: [['/', 404]], event: 'needs another Ingress' },
 ];
 
@@ -376,12 +574,14 @@ const injected = 'a\n  http-request return status 200';
 
 const rejected: readonly Row[] = [
   ...Object.entries({
-    'configuration-snippet': 'deny all;',
-    'server-snippet': 'location /a { return 403; }',
+    'configuration-snippet': 'rewrite ^/a /b break;',
+    'stream-snippet': 'server { listen 9000; }',
+    'ssl-ciphers': 'NO-SUCH-CIPHER',
+    'ssl-prefer-server-ciphers': 'false',
+    'proxy-http-version': '1.0',
+    'upstream-hash-by-subset': 'true',
     'modsecurity-snippet': 'SecRuleEngine On',
-    'custom-http-errors': '404',
-    'custom-headers': 'shop/headers',
-    'default-backend': 'api',
+    'custom-headers': 'other/headers',
     'mirror-target': 'http://mirror.test',
     'proxy-ssl-secret': 'shop/client',
     'backend-protocol': 'FCGI',
@@ -396,6 +596,13 @@ const rejected: readonly Row[] = [
   }),
   ['configuration-snippet', 'if ($arg_a) { add_header A b; }'],
   ['configuration-snippet', 'add_header A b'],
+  ['configuration-snippet', 'allow office;'],
+  ['configuration-snippet', 'return 444;'],
+  ['configuration-snippet', 'return 200 $host;'],
+  ['custom-headers', 'missing'],
+  ['custom-headers', 'shop/multiline'],
+  ['ssl-ciphers', 'TLS_AES_128_GCM_SHA256'],
+  ['ssl-ciphers', 'HIGH] *'],
   ['configuration-snippet', 'more_set_headers -s 404 "A: b";'],
   ['configuration-snippet', 'proxy_set_header Content-Length 0;'],
   ['configuration-snippet', `more_set_headers "${injected}: b";`],
@@ -413,6 +620,19 @@ const rejected: readonly Row[] = [
 }));
 
 const ignored: readonly Row[] = [
+  { name: 'traces', annotations: { 'enable-opentelemetry': 'true' }, exchanges: [['/', 'web /']], event: 'no traces' },
+  { name: 'limit-rate needs buffering', annotations: { 'limit-rate': '1' }, exchanges: [['/', 'web /']] },
+  {
+    name: 'limit-rate with buffering',
+    annotations: { 'limit-rate': '1', 'proxy-buffering': 'on' },
+    exchanges: [['/', 503]],
+    event: 'limit-rate: ',
+  },
+  {
+    name: 'satisfy with one check',
+    annotations: { satisfy: 'any', 'allowlist-source-range': '192.0.2.1' },
+    exchanges: [['/', 403]],
+  },
   {
     name: 'empty values, and annotations without a visible effect',
     annotations: { 'rewrite-target': '', 'server-snippet': ' ', 'proxy-buffering': 'on', 'load-balance': 'ewma' },
@@ -434,4 +654,29 @@ const ignored: readonly Row[] = [
   },
 ];
 
-export const nginxTable: readonly Row[] = [paths, redirects, headers, limits, canaries, rejected, ignored].flat();
+/** For each annotation without an effect, a value that differs from the default. */
+// biome-ignore format: a table
+export const valuesWithoutEffect: Readonly<Record<string, string>> = {
+  'affinity-mode': 'persistent', 'client-body-buffer-size': '1k', 'enable-access-log': 'false',
+  'enable-global-auth': 'false', 'enable-modsecurity': 'true', 'enable-owasp-core-rules': 'true',
+  'enable-rewrite-log': 'true', 'fastcgi-index': 'index.php', 'fastcgi-params-configmap': 'params',
+  'http2-push-preload': 'true', 'limit-rate-after': '1', 'load-balance': 'ewma', 'mirror-host': 'mirror.test',
+  'mirror-request-body': 'off', 'modsecurity-transaction-id': '$request_id', 'opentelemetry-operation-name': 'shop',
+  'opentelemetry-trust-incoming-span': 'false', 'proxy-buffering': 'on', 'proxy-buffers-number': '8',
+  'proxy-busy-buffers-size': '8k', 'proxy-max-temp-file-size': '0', 'proxy-request-buffering': 'off',
+  'proxy-send-timeout': '1', 'proxy-ssl-ciphers': 'HIGH', 'proxy-ssl-name': 'inner.test',
+  'proxy-ssl-protocols': 'TLSv1.3', 'proxy-ssl-server-name': 'on', 'proxy-ssl-verify': 'on',
+  'proxy-ssl-verify-depth': '2', 'upstream-hash-by-subset-size': '2', 'use-port-in-redirects': 'true',
+};
+
+export const nginxTable: readonly Row[] = [
+  paths,
+  redirects,
+  headers,
+  limits,
+  errors,
+  snippets,
+  canaries,
+  rejected,
+  ignored,
+].flat();
