@@ -30,7 +30,7 @@ launch() {
   local propagation=private
   [ "${1##*/}" != init-sandbox.sh ] || propagation=slave
   local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --propagation "$propagation")
-  local init=("$(command -v tini-static)" -- /bin/bash "$@")
+  local init=(tini-static -- /bin/bash "$@")
   join_cgroup "$cgroup"
   is_unified || exec setsid unshare --cgroup "${flags[@]}" -- "${init[@]}"
   # A cgroup v2 that has processes cannot delegate controllers, so they start in a child of the namespace's root.

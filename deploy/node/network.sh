@@ -1,20 +1,6 @@
 # shellcheck shell=bash
 # The network settings of a node, whether it is a set of namespaces or a container.
 
-# Release 2.5.0 and earlier ones connected pods to a bridge. This converts their CNI configuration, and the copies that
-# plugins such as Multus have made of it, before the first pod starts. Their node-network would restore its own file
-# until the cluster is upgraded, so that file gets a copy that takes precedence.
-convert_bridge_config() {
-  local file copy=$1/10-coxswain-routed.conflist edit='s/"type": *"bridge"/"type": "ptp"/'
-  for file in "$1"/*.conf "$1"/*.conflist; do
-    [[ -f $file && $(< "$file") == *'"cni0"'*'/run/cni-ipam"'* ]] || continue
-    case $file in
-      */10-coxswain.conflist | */10-kindnet.conflist) [ "$copy" -nt "$file" ] || sed "$edit" "$file" > "$copy" ;;
-      *) sed -i "$edit" "$file" ;;
-    esac
-  done
-}
-
 # Packets for Service addresses that kube-proxy has no rule for must not leave the node. They are dropped and not
 # rejected, so that a pod that starts before kube-proxy, as after a boot, connects when it sends its packet again.
 add_guard_rules() {
@@ -44,7 +30,6 @@ route_pods() {
       return 1
     }
   fi
-  convert_bridge_config /etc/cni/net.d
 }
 
 # Enables IPv6 and its forwarding in this network namespace, whatever the host's defaults are. Addresses are unique by

@@ -10,7 +10,7 @@ version=$1 tag=v$1
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
 commit() { git diff --quiet HEAD || git commit --quiet --all --message "release: $1"; }
 
-[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]] || fail "\"$version\" is not a version" 'pass one such as 2.2.0'
+[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]] || fail "\"$version\" is not a version" 'pass MAJOR.MINOR.PATCH'
 git diff --quiet HEAD || fail 'the checkout has changes' 'commit them first'
 untracked=$(git ls-files --others --exclude-standard cmd pkg deploy vagrant)
 [ -z "$untracked" ] || fail "the packages would have files that the tag lacks: ${untracked//$'\n'/ }" 'commit or remove them'

@@ -31,7 +31,7 @@ export function requireSandbox(stateDirectory: string): RunningSandbox {
   }
   const config = readRegistryConfig(root);
   if (config?.key === undefined) {
-    const problem = 'the cluster was started by another user, or by release 1.36.0';
+    const problem = 'the cluster was started by another user';
     throw new ClusterError(
       'not-up',
       problem,

@@ -144,10 +144,7 @@ export async function withEngine<T>(
     return takeLease(target, cacheBytesMax);
   });
   const trimming = text(response).catch(errorMessage);
-  const header = response.headers[storeHeader];
-  // A service of release 2.4.0 has its data in the cluster's directory.
-  const directory =
-    typeof header === 'string' ? decodeURIComponent(header) : new BuildCache(target.stateDirectory).directory;
+  const directory = decodeURIComponent(String(response.headers[storeHeader]));
   const release = (): void => void request.end();
   const result = await work({ store: new EngineStore(directory), release }).finally(() => {
     release();

@@ -25,7 +25,7 @@ export function clustersDirectory(env: Environment): string {
   return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'state'), 'coxswain', 'clusters');
 }
 
-/** Closes the roots of all named clusters and of the cache, which releases before 2.5.0 left open to other users. */
+/** Closes the roots of all named clusters and of the cache to other users. */
 export function protectHomeDirectories(env: Environment): void {
   const clusters = clustersDirectory(env);
   if (existsSync(clusters)) [path.dirname(clusters), clusters].forEach(makePrivate);

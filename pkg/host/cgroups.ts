@@ -12,7 +12,7 @@ import { isRunning, listDirectory, readValue, signalProcess } from './proc.ts';
 
 export const cgroupRoot = '/sys/fs/cgroup';
 
-/** Release 1.36.0 uses the same prefix, so its cgroups are found too. */
+/** It never changes, so that the sandboxes of every release are found. */
 export const sandboxCgroupPrefix = 'coxswain-lab.';
 
 /** Returns a name that no other sandbox ever has. It ends with this process's ID, which `sweepCgroups` checks. */
@@ -110,7 +110,7 @@ export async function sweepCgroups(own?: string, root = cgroupRoot): Promise<voi
     // With cgroup v1, only this count includes the processes of other PID namespaces.
     if (name !== own && Number(readValue(path.join(root, 'pids', name, 'pids.current'))) > 0) continue;
     for (const directory of directoriesOf(name, root)) {
-      // Names without a random part come from release 1.36.0, and can recur after a reboot.
+      // A name without a random part can recur after a reboot.
       if (name === own && parts.length > 2) await killProcessesIn(directory, () => thawKilled(name, root));
       if (name === own || processesIn(directory).next().done === true) await removeCgroupTree(directory);
     }

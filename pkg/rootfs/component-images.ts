@@ -99,8 +99,6 @@ async function buildBaseLayer(context: ImageBuildContext): Promise<StoredLayer |
     await tryInLayer(context, layer, [`/${node}`, '--version'], `delete ${rootfs} and run the command again`);
     stored = await layout.addLayer(layer);
     await linkOrCopy(blobFile(layout.blobs, stored.descriptor.digest), baseLayerFile(cache));
-    // Release 1.36.0 kept the layer uncompressed.
-    await rm(path.join(cache, 'coxswain-base.tar'), { force: true });
   });
   return stored;
 }

@@ -26,7 +26,7 @@ const preloadedModules = 'assert crypto diagnostics_channel dns fs/promises net 
 const unusedModules =
   /^(internal\/)?(deps|main\/(?!run_main|worker)|test|repl|debugger|webstreams|readline|cluster|policy|v8_prof|wasi|domain|assert\/|crypto\/web)/;
 
-/** Lists the files that Node.js reads besides its libraries. The root filesystem of release 2.0.0 has none. */
+/** Lists the files that Node.js reads besides its libraries. */
 export function nodejsDataFiles(rootfs: string): readonly string[] {
   const directory = path.join(rootfs, dataDirectory);
   return existsSync(directory) ? readdirSync(directory).map((name) => `${dataDirectory}/${name}`) : [];

@@ -1,6 +1,6 @@
 /**
- * Shares built nodes and programs between a user's clusters. `images` has the latest nodes, and is all that release
- * 2.4.0 and older know. `releases` has hard links to the nodes of the most recently used releases.
+ * Shares built nodes and programs between a user's clusters. `images` has the latest nodes, and is what CI
+ * caches. `releases` has hard links to the nodes of the most recently used releases.
  */
 import { accessSync, chmodSync, constants, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { copyFile, mkdir, readdir, readlink, rename, rm, stat, symlink, utimes } from 'node:fs/promises';
@@ -179,7 +179,6 @@ export async function keepSharedCache(cache: string): Promise<void> {
   if (!isTrustedCache(path.dirname(shared))) return;
   const release = await builtRelease(cache);
   const isUnchanged = (await buildVersion(cache)) === (await buildVersion(await closestBuild(release)));
-  // A build that came from `releases` leaves `images` to 2.4.0 or earlier, which would otherwise build again.
   if (!isUnchanged || !existsSync(shared)) {
     await withCacheLock(() => replaceWithLinks(cache, shared).then(keepLatestRelease), { isShared: false });
   } else if (release !== undefined && !existsSync(releaseDirectory(release))) {

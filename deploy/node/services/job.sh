@@ -1,5 +1,5 @@
 #!/bin/bash
-# Usage: UNIT=NAME job.sh start | restart | stop | reload | reset-failed | kill SIGNAL all|main | print-former-command
+# Usage: UNIT=NAME job.sh start | restart | stop | reload | reset-failed | kill SIGNAL all|main
 #
 # Acts on a service's supervisor and processes, with its saved settings. Prints "launched" if it has started a
 # supervisor. pkg/systemd/systemctl/jobs.ts checks the unit before, and reports the result.
@@ -39,7 +39,7 @@ end_processes() {
   local timeout_ms=${unit[TimeoutStopSec]%ms}
   if is_running supervisor; then
     kill -TERM "$pid" 2> /dev/null
-    # The supervisors of 2.4.0 and earlier releases have no timeout of their own.
+    # The supervisor has its own timeout, but it may hang.
     wait_for_supervisor $((timeout_ms == 0 ? 0 : timeout_ms + 1000)) && return
     wait_for_members 10000 KILL
     wait_for_supervisor 10000 || fail "Failed to stop $name.service: process $pid is still running."
@@ -97,12 +97,6 @@ signal_processes() {
   kill -s "$1" "${members[@]}" 2> /dev/null || true
 }
 
-# Release 2.3.0 quoted the words of its supervisors' commands for Bash.
-print_former_command() {
-  local command
-  command=$(< "$state/command") && eval "printf '%s\0' $command"
-}
-
 read_saved_unit
 case $1 in
   start) lock && start ;;
@@ -111,5 +105,4 @@ case $1 in
   reload) reload ;;
   reset-failed) set_phase dead success ;;
   kill) signal_processes "$2" "$3" ;;
-  print-former-command) print_former_command ;;
 esac

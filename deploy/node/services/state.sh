@@ -63,10 +63,10 @@ record_process() {
   echo "$2 $EPOCHSECONDS $start_ticks" > "$state/$1"
 }
 
-# is_running FILE: also sets $pid. Nodes that release 1.36.0 booted record no ticks.
+# is_running FILE: also sets $pid.
 is_running() {
   local ticks
-  read -r pid _ ticks < "$state/$1" && read_start_ticks "$pid" && [ "${ticks:-$start_ticks}" = "$start_ticks" ]
+  read -r pid _ ticks < "$state/$1" && read_start_ticks "$pid" && [ "$ticks" = "$start_ticks" ]
 } 2> /dev/null
 
 # set_phase SUBSTATE RESULT: overwrites the first line, so that a reader never finds an empty file.

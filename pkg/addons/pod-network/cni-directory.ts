@@ -25,7 +25,7 @@ export class CniDirectory {
     return path.join(this.#directory, cniConfigName(this.#name));
   }
 
-  /** Replaces the configuration of release 2.5.0 or older with the copy that deploy/node/network.sh has converted. */
+  /** Replaces the configuration of release 2.5.0 or older with the copy that a migration has converted. */
   async adoptConvertedConfig(): Promise<void> {
     const converted = path.join(this.#directory, '10-coxswain-routed.conflist');
     await rename(converted, await this.#configFile()).catch(ifMissing(undefined));

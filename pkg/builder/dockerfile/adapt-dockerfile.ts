@@ -43,7 +43,7 @@ function adaptInstruction({ text, start }: Instruction, escape: string): string 
   return copy && markedCopy(copy, start + 1);
 }
 
-/** Release 2.3.0 accepted Buildah's options that relabel a mount for SELinux. Steps have no label, and need none. */
+/** Drops Buildah's options that relabel a mount for SELinux. Steps have no label, and need none. */
 function withoutRelabeling({ text, start, end }: Instruction, lines: readonly string[]): readonly string[] {
   const [, flags = ''] = /^\s*(?:ONBUILD\s+)?RUN((?:\s+--\S+)+)/i.exec(text) ?? [];
   let source = lines.slice(start, end).join('\n');

@@ -22,7 +22,7 @@ export function sharedDiskDocuments(node: ClusterNode): readonly JsonObject[] {
 
 /**
  * Returns flags for `kubeadm init`, `join` and `upgrade` that apply the same settings as a patch. A cluster does not
- * store them if a release before 2.4.0 or the user's own `kubeadm init` created it. The user's patches take precedence.
+ * store them if the user's own `kubeadm init` created it. The user's patches take precedence.
  */
 export async function sharedDiskFlags(
   node: ClusterNode,

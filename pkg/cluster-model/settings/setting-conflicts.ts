@@ -142,7 +142,7 @@ const rules: readonly (readonly [Rule, ...(keyof ClusterSpec | 'nodes')[]])[] = 
 
 /**
  * Throws an OptionError for the first conflict. With the settings that a cluster had `before`, only the changes are
- * checked, so that a cluster that release 2.0.0 accepted still starts.
+ * checked, so that a new rule does not keep an existing cluster from starting.
  */
 export function checkConflicts(spec: ClusterSpec, before?: ClusterSpec): void {
   const isChanged = (field: keyof ClusterSpec | 'nodes'): boolean =>

@@ -39,7 +39,7 @@ function hasEntry(tree: string, line: string): boolean {
   return stats !== undefined && line.slice(0, space) === (stats.isFile() ? String(stats.size) : '-');
 }
 
-/** Returns `unknown` for a tree without a list: it is missing or incomplete, or release 2.1.0 or older built it. */
+/** Returns `unknown` for a tree without a list: it is missing or incomplete. */
 export async function checkContents(tree: string): Promise<'intact' | 'damaged' | 'unknown'> {
   const lines = contentsFile.read(tree);
   if (lines === undefined) return 'unknown';

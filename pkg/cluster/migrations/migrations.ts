@@ -10,6 +10,7 @@ import { disableDiskEviction } from './0009-disk-eviction.ts';
 import { replaceFixedToken } from './0010-fixed-token.ts';
 import { moveVagrantData } from './0011-vagrant-data.ts';
 import { removeUnusedFiles } from './0012-unused-files.ts';
+import { routePods } from './0013-routed-pods.ts';
 import type { Migration } from './migration.ts';
 
 /** A record has the number of the last one that has finished, counted from 1. Add new ones only at the end. */
@@ -26,4 +27,5 @@ export const migrations: readonly Migration[] = [
   replaceFixedToken,
   moveVagrantData,
   removeUnusedFiles,
+  routePods,
 ];

@@ -127,24 +127,26 @@ test('a start gives the files of earlier releases the current layout', async () 
 const { 'coxswain-cluster.json': _, ...withoutRecord } = sample;
 
 test.each([
-  ['with', sample],
-  ['without', withoutRecord],
+  ['with', sample, Infinity],
+  // After its first writes, it has a record too.
+  ['without', withoutRecord, 20],
 ])(
   'a cluster %s a record that is killed at any write is still found, and the next start completes it',
-  async (_case, files) => {
+  async (_case, files, countMax) => {
     const uninterrupted = formerCluster(files);
     mockBudget.writesLeft = 10_000;
     await uninterrupted.start();
     const writeCount = 10_000 - mockBudget.writesLeft;
     expect(writeCount).toBeGreaterThan(migrations.length);
-    for (let count = 0; count < writeCount; count++) {
+    const expected = filesIn(uninterrupted.stateDirectory);
+    for (let count = 0; count < Math.min(writeCount, countMax); count++) {
       const cluster = formerCluster(files);
       mockBudget.writesLeft = count;
       await cluster.start().catch(() => undefined);
       mockBudget.writesLeft = Infinity;
       expect(cluster.creation).toBe('complete');
       await cluster.start();
-      expect(filesIn(cluster.stateDirectory)).toEqual(filesIn(uninterrupted.stateDirectory));
+      expect(filesIn(cluster.stateDirectory)).toEqual(expected);
     }
   },
   300_000,

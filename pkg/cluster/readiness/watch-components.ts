@@ -16,7 +16,7 @@ const thoroughLookMs = 8_000;
 /** The kubelet restarts a container at once after its first exit. */
 const secondExitMs = 10_000;
 
-/** A cluster keeps the etcd of its release. Up to 2.3.0, not all errors about damaged files ended with this advice. */
+/** The etcd that has exited may be that of a cluster which is being upgraded, and may not give this advice. */
 const etcdAdvice = /; restore (this member|it) from the others.*/;
 const damagedEtcdData = new RegExp(`${etcdAdvice.source}|\\.wal\\b.*(does not|damaged)| has no log, but `);
 const recoveryFix = advice`run ${coxswain('start', '--recover-etcd')}, which returns to the last consistent state and keeps a copy of the files`;

@@ -36,7 +36,7 @@ export class ImageLoader {
     this.#save = save;
   }
 
-  /** It is empty for the node image of release 2.3.0 or older. Any other failure recurs in the load that follows. */
+  /** It is empty after a failure, which recurs in the load that follows. */
   inventory(): Promise<ImageInventory> {
     return this.#control.call('GET', '/images').then(
       (text) => JSON.parse(text) as ImageInventory,

@@ -1,4 +1,4 @@
-import { allRanges, rangesOverlap } from '../../cluster-model/config/address-ranges.ts';
+import { allRanges } from '../../cluster-model/config/address-ranges.ts';
 import { egressFilterRules, loopbackRanges } from '../../cluster-model/config/egress-rules.ts';
 import { hostAddressOf, networkOf } from '../../cluster-model/contracts/topology.ts';
 import { hostAddresses } from '../../host/host-networks.ts';
@@ -10,8 +10,6 @@ import type { RegistryConfig } from '../../cluster-model/state/formats.ts';
 
 /** The network between the sandbox and slirp4netns. It is link-local, so it hides no network of the host or cluster. */
 export const uplinkNetwork = { cidr: '169.254.53.0/24', gateway: '169.254.53.2', resolver: '169.254.53.3' } as const;
-/** The resolver of the nodes that release 2.0.0 or older booted. */
-const formerResolver = '10.0.2.3';
 
 export interface UplinkFirewall extends Pick<RegistryConfig, 'gateway' | 'engineHost'> {
   /** The pod and Service ranges. Packets for them never leave the cluster. */
@@ -46,10 +44,6 @@ export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHos
     '*nat',
     ...loopbackPorts.flatMap((port) => toPort(alias, port)).map((match) => `-A PREROUTING ${match} -j RETURN`),
     ...(host === undefined ? [] : [`-A PREROUTING -d ${alias}/32 -j DNAT --to-destination ${host}`]),
-    // Packets between pods also pass this chain, because they cross the sandbox's bridge.
-    ...(ipv4Ranges.some((cidr) => rangesOverlap(cidr, `${formerResolver}/32`)) ? [] : toPort(formerResolver, 53)).map(
-      (match) => `-A PREROUTING ${match} -j DNAT --to-destination ${uplinkNetwork.resolver}`,
-    ),
     '-A POSTROUTING -o uplink0 -j MASQUERADE',
     'COMMIT',
     '*filter',

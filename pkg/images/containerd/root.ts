@@ -9,7 +9,7 @@ export interface ContainerdRoot {
   readonly client: ContainerdClient;
   /** Its root directory, as this process sees it. */
   readonly directory: string;
-  /** The cluster's layer store, if containerd sees it. That of a node which release 2.3.0 has booted does not. */
+  /** The cluster's layer store, if containerd sees it. */
   readonly layerStore?: string | undefined;
 }
 

@@ -39,9 +39,9 @@ export const kubeadmPaths = {
   /** Written by pkg/addons/pod-network. Other files in the directory belong to other software, such as Podman. */
   cniConfig: '/etc/cni/net.d/10-coxswain.conflist',
   kindCniConfig: '/etc/cni/net.d/10-kindnet.conflist',
-  /** Written by deploy/node/network.sh for a cluster that still runs release 2.5.0 or older. */
+  /** A migration writes it, and the pod network then renames it. */
   convertedCniConfig: '/etc/cni/net.d/10-coxswain-routed.conflist',
-  /** A node has this bridge from its upgrade of release 2.5.0 or older until it reboots. */
+  /** A server that was upgraded while its pods used this bridge has it until it reboots. */
   bridge: 'cni0',
   /** The address allocation directory of that configuration. */
   podAddresses: '/run/cni-ipam',

@@ -84,7 +84,6 @@ export function readHostInfo(rootDir: string, overrides: HostOverrides, features
       machineID: machineId,
       systemUUID: firstLine('/sys/class/dmi/id/product_uuid') || machineId,
       bootID: firstLine('/proc/sys/kernel/random/boot_id'),
-      // In the root filesystem of release 2.2.0, `os.release()` returns the kernel of the host that built it.
       kernelVersion: firstLine('/proc/sys/kernel/osrelease'),
       osImage: /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(osRelease)?.[1] ?? 'Linux',
       kubeletVersion: gitVersionOf(features.version),

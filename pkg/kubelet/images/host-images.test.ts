@@ -109,28 +109,23 @@ test("a rejected login of the host is followed by an anonymous pull, but a pod's
 });
 
 test('fetches registry credentials from the host, and continues without them on failure', async () => {
+  const encryptionKey = 'ab'.repeat(32);
+  const body = encryptText(
+    '{"auths":{"r.test:5000":{"username":"u","password":"p"}}}',
+    encryptionKey,
+    Buffer.alloc(12),
+  ).toString('base64');
   const server = createServer(({ url, headers }, response) => {
     const isKnown = headers['x-coxswain-machine'] === 'k' && url === '/credentials?registry=r.test%3A5000';
-    response.writeHead(isKnown ? 200 : 403).end('{"auths":{"r.test:5000":{"username":"u","password":"p"}}}');
+    response.writeHead(isKnown ? 200 : 403).end(body);
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/credentials`;
-  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'k' } }));
+  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'k', encryptionKey } }));
   expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([{ username: 'u', password: 'p' }]);
-  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'wrong' } }));
+  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'wrong', encryptionKey } }));
   expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([]);
   server.close();
   rmSync(file);
   expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([]);
-});
-
-test('decrypts the registry credentials', async () => {
-  const encryptionKey = 'ab'.repeat(32);
-  const body = encryptText('{"auths":{"r.test":{"username":"u","password":"p"}}}', encryptionKey, Buffer.alloc(12));
-  const server = createServer((_, response) => response.end(body.toString('base64'))).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/credentials`;
-  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'k', encryptionKey } }));
-  expect(await hostImages.credentials('r.test/app:1')).toEqual([{ username: 'u', password: 'p' }]);
-  server.close();
 });

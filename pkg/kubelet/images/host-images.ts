@@ -17,8 +17,8 @@ interface Settings {
   readonly offline?: boolean;
   /** Image IDs by full name. */
   readonly builtIn?: Readonly<Record<string, readonly string[]>>;
-  /** The response is encrypted with `encryptionKey`, which nodes that 2.0.0 or 1.36.0 booted lack. */
-  readonly credentials?: { readonly url: string; readonly key: string; readonly encryptionKey?: string };
+  /** The response is encrypted with `encryptionKey`. */
+  readonly credentials?: { readonly url: string; readonly key: string; readonly encryptionKey: string };
   /** The program that gives the node its own copy of the layers of a container, whose ID is its argument. */
   readonly copyLayers?: string;
 }
@@ -97,8 +97,7 @@ export class HostImages {
           else response.destroy(new Error(`the host responded with status ${response.statusCode}`)).on('error', reject);
         }).on('error', reject);
       });
-      const { encryptionKey } = credentials;
-      const config = encryptionKey === undefined ? body : decryptText(Buffer.from(body, 'base64'), encryptionKey);
+      const config = decryptText(Buffer.from(body, 'base64'), credentials.encryptionKey);
       return lookUp(dockerConfigEntries(config, true) ?? [], fullName).map(({ auth }) => auth);
     } catch (err) {
       this.#logger.warn({ registry, cause: errorMessage(err) }, "cannot get the host's registry credentials");

@@ -66,8 +66,7 @@ function bootTime(options: Options, root: NodeRoot): string {
   if (boot === 'all') return '';
   if (Number(boot) !== 0)
     throw new CommandFailure('This node can select only its current boot. Use --since and --until.');
-  // A node that release 2.3.0 or older booted has only the second file.
-  return root.read(bootTimeFile).trim() || logTime(root.stat('/run/.ready')?.mtime ?? new Date(0));
+  return root.read(bootTimeFile).trim();
 }
 
 function lineCount(options: Options): number {

@@ -17,7 +17,7 @@ const consequences: Readonly<Record<string, string>> = {
   'config_path = "/etc/containerd/certs.d"': "pulls bypass the cluster's registry settings",
 };
 
-/** `effective` is the output of "containerd config dump", and `original` is '' on a node that 2.4.0 booted. */
+/** `effective` is the output of "containerd config dump", and `original` is the configuration of the last boot. */
 export function configWarnings(effective: string, original: string): readonly string[] {
   const settings = effective.replaceAll("'", '"');
   const problems = Object.entries(consequences)
@@ -27,12 +27,10 @@ export function configWarnings(effective: string, original: string): readonly st
     problems.unshift('With SystemdCgroup = true, no new pod can start, because this node has no systemd.');
   }
   if (problems.length === 0) return [];
-  const repair =
-    original === '' ? 'restart the node' : `run: cp ${originalFile} ${configFile} && systemctl restart containerd`;
   return [
     "Warning: containerd's configuration does not fit this node.",
     ...problems.map((problem) => `  ${problem}`),
-    `To restore ${configFile}, ${repair}`,
+    `To restore ${configFile}, run: cp ${originalFile} ${configFile} && systemctl restart containerd`,
     'Keep your own settings in /etc/containerd/conf.d/*.toml, without SystemdCgroup.',
   ];
 }

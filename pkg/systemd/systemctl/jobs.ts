@@ -58,7 +58,7 @@ export async function reload(service: Service, invocation: Invocation): Promise<
   const id = `${service.name}.service`;
   requireStartable(service, invocation);
   if (!canReload(service)) {
-    // Scripts for 2.3.0 and earlier releases rely on this restart.
+    // The manual says that this restarts Coxswain's own services.
     if (builtInServices.some((name) => name === service.name)) return restart(service, invocation);
     throw new CommandFailure(`Failed to reload ${id}: Job type reload is not applicable for unit ${id}.`, 3);
   }

@@ -4,7 +4,6 @@ import { type CommandContext, CommandFailure, reportFailure } from '../command.t
 import { loadService } from '../units/loaded-units.ts';
 import { matchingNames, withoutSuffix } from '../units/names.ts';
 import { servicesDirectory } from '../units/service-state.ts';
-import { adoptFormerServices } from './adopt.ts';
 import { disable, edit, enable, mask, reloadUnits, revert, unmask } from './change-files.ts';
 import { isInNodeNamespaces, runInNodeNamespaces } from './enter-node.ts';
 import type { Invocation, UnitVerb } from './invocation.ts';
@@ -142,7 +141,6 @@ export function runSystemctl(argv: readonly string[], context: CommandContext): 
       if (process.geteuid?.() !== 0) throw new CommandFailure(`Failed to ${verb}: Access denied`);
       if (!isInNodeNamespaces()) return runInNodeNamespaces(verb, argv);
     }
-    await adoptFormerServices(context);
     return runVerb(invocation);
   });
 }

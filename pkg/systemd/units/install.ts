@@ -22,7 +22,7 @@ export function generatedUnitPath(name: string): string {
 }
 
 /** Lists a service's files in deploy/node/units. */
-export function packagedFiles(scripts: string, name: string): readonly string[] {
+function packagedFiles(scripts: string, name: string): readonly string[] {
   const files = readdirSync(path.join(scripts, 'units'), { recursive: true, encoding: 'utf8' });
   return files.filter((file) => file === `${name}.service` || path.dirname(file) === `${name}.service.d`);
 }
@@ -37,7 +37,7 @@ function installPackagedFile(root: NodeRoot, file: string, text: string): void {
   root.write(`${installedUnits}/${file}`, text);
 }
 
-export function enableOnce(root: NodeRoot, name: string): void {
+function enableOnce(root: NodeRoot, name: string): void {
   const fragment = findFragment(root, name);
   if (fragment === undefined || root.read(presetList).split('\n').includes(name)) return;
   root.link(fragment, enablingLink(name));

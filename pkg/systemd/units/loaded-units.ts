@@ -18,7 +18,7 @@ export function readUnit(root: NodeRoot, name: string): Unit {
   return parseUnit(name, readUnitFiles(root, name), root.hostname);
 }
 
-/** Returns the settings as a Bash array, with a line for each entry of a list. Supervisors of 2.4.0 read it too. */
+/** Returns the settings as a Bash array, with a line for each entry of a list. */
 function supervisorSettings(unit: Unit): string {
   const entries = directiveNames.map((name) => {
     const value = directives[name].isList ? settingList(unit, name).join('\n') : setting(unit, name);

@@ -36,8 +36,8 @@ export function runningProcess(root: NodeRoot, name: string, file: 'pid' | 'supe
   const stat = pid === undefined ? undefined : attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
   if (stat === undefined) return undefined;
   const fields = stat.slice(stat.lastIndexOf(') ') + 2).split(' ');
-  // The start time tells a process from a later one with its PID. Nodes that release 1.36.0 booted do not record it.
-  const isSameProcess = recordedTicks === undefined || recordedTicks === fields[19];
+  // The start time tells a process from a later one with its PID.
+  const isSameProcess = recordedTicks === fields[19];
   return isSameProcess && fields[0] !== 'Z' ? { pid: Number(pid), sinceSeconds: Number(seconds) } : undefined;
 }
 
@@ -72,7 +72,7 @@ function currentSubState(recorded: string, hasMainProcess: boolean, hasSuperviso
 /** Call this only on the node, where its PIDs are valid. */
 export function readServiceState(root: NodeRoot, name: string): ServiceState {
   const hasSupervisor = runningProcess(root, name, 'supervisor') !== undefined;
-  // The supervisors of 2.3.0 and earlier releases record no phase.
+  // A supervisor that has just started has recorded no phase.
   const [recorded = 'auto-restart', result = 'success', seconds, restarts = 0] = readStateFields(root, name, 'phase');
   const main = runningProcess(root, name, 'pid');
   const subState = currentSubState(recorded, main !== undefined, hasSupervisor);

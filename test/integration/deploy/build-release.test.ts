@@ -11,7 +11,7 @@ function releaseHash(files: Readonly<Record<string, string>>): string {
     mkdirSync(path.dirname(path.join(clone, name)), { recursive: true });
     writeFileSync(path.join(clone, name), text);
   }
-  if (!('deploy/lab' in files)) symlinkSync('node', path.join(clone, 'deploy/lab'));
+  if (!('deploy/link' in files)) symlinkSync('node', path.join(clone, 'deploy/link'));
   return execFileSync(process.execPath, [path.join(__dirname, '../../../deploy/build/release.mjs')], {
     cwd: clone,
     encoding: 'utf8',
@@ -19,7 +19,7 @@ function releaseHash(files: Readonly<Record<string, string>>): string {
 }
 
 test('a clone without symbolic links has the same hash', () => {
-  expect(releaseHash({ 'deploy/lab': 'node' })).toBe(releaseHash({}));
+  expect(releaseHash({ 'deploy/link': 'node' })).toBe(releaseHash({}));
 });
 
 test("macOS's hidden files do not change the hash", () => {

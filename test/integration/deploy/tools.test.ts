@@ -404,21 +404,4 @@ echo '# earlier' | tee -a {systemd/system,coxswain/units}/{kubelet.service,$drop
 echo '# edited' >> systemd/system/$drop_in; boot; grep -rl earlier systemd/system`);
     expect(output).toBe('systemd/system/kubelet.service.d/10-kubeadm.conf\n');
   });
-
-  asRoot('the settings that 2.4.0 has saved are resolved again', () => {
-    const output = run(
-      `cd /run/services/kubelet; rm files.json; sed -i 's/90000ms/1min 30s/' unit; flags | grep -c own`,
-    );
-    expect(output).toBe('1\n');
-  });
-
-  asRoot('the services of a node that 2.3.0 booted get units', () => {
-    const output =
-      run(`mkdir /run/programs /run/services/single-node; rm -r /usr/lib/systemd/* /run/services/kubelet/{unit,files.json,phase}
-echo /gone/supervise.sh log - /gone/kubelet.sh --a --b > /run/services/kubelet/command
-printf '%q ' /gone/supervise.sh log - kubelet '"a" $b %c' > /run/services/single-node/command
-systemctl is-active kubelet; systemctl cat kubelet | grep ROOTLESS; flags | grep -c own
-rm /run/flags; systemctl start single-node; written /run/flags; cat /run/flags`);
-    expect(output).toBe('active\nEnvironment="KUBELET_ROOTLESS_ARGS=--a --b"\n1\n<"a" $b %c>\n');
-  });
 });

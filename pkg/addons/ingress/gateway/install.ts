@@ -145,7 +145,7 @@ async function removeLeftovers(client: ApiClient, signal: AbortSignal): Promise<
       const preconditions = { resourceVersion: found.metadata.resourceVersion };
       await client.delete(customResourceDefinitions, { name }, { preconditions }, { signal });
     } catch (err) {
-      // The role of a cluster from 2.1.0 or before lacks these permissions.
+      // The role may lack these permissions until `kubeadm upgrade` has updated it.
       if (!hasCode(err, 'forbidden', 'notFound')) throw err;
     }
   }

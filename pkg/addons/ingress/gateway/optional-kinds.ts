@@ -16,7 +16,7 @@ export const optionalKinds: readonly (readonly [kind: Resource, ...alphaVersions
 
 /**
  * Returns the optional kinds in the versions that the cluster serves, because the user's own CRDs may be from an older
- * Gateway API release. A kind is left out if the role of a cluster from 2.0.0 or before does not cover it.
+ * Gateway API release. A kind is left out if the controller's role does not cover it.
  */
 export async function findOptionalKinds(client: ApiClient, signal: AbortSignal): Promise<readonly Resource[]> {
   const found: Resource[] = [];

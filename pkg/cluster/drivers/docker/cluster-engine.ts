@@ -27,7 +27,7 @@ async function hasContainers({ docker }: ConnectedEngine, label: string): Promis
   return (await docker.listContainers({ all: true, filters: labelFilter(label) })).length > 0;
 }
 
-/** Clusters of release 2.0.0 have no record, so the user's other local engines are searched for their containers. */
+/** Without the record of the engine, the user's other local engines are searched for the cluster's containers. */
 async function connectUnrecorded(stateDirectory: string, env: Environment): Promise<ConnectedEngine> {
   const current = await connectEngine(env);
   const hasRun = stateFiles.kubeconfig.existsIn(stateDirectory);

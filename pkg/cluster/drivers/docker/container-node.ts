@@ -69,7 +69,6 @@ export class NestedNode extends ContainerNode {
     return this.#callAgent('node', { name: this.name, action });
   }
 
-  /** The agent of release 2.2.0 would take an unknown action for "disconnect", so this is a method of its own. */
   async setPaused(isPaused: boolean): Promise<void> {
     await this.#callAgent('pause', { name: this.name, isPaused });
     this.isPaused = isPaused;

@@ -44,8 +44,8 @@ function reachableMirror(mirror: RegistryMirror): RegistryMirror {
 }
 
 /**
- * Returns the file with the named logins. It is written even without any, because it replaces the file in which release
- * 2.5.0 has put all of them. `kubeadm reset` would delete a file in /var/lib/kubelet.
+ * Returns the file with the named logins. It is written even without any, to replace those of an earlier start.
+ * `kubeadm reset` would delete a file in /var/lib/kubelet.
  */
 export async function loginsFile(network: NetworkSettings, env: Environment): Promise<ContainerFile> {
   return { target: '/root/.docker/config.json', content: await nodeDockerConfig(network, env), mode: 0o600 };

@@ -2,9 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { create, type WriteEntry } from 'tar';
-import { advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterContainer } from './cluster-container.ts';
 import { execCommand } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
@@ -81,14 +79,6 @@ export async function withUploadedContexts<T>(
   build: (request: BuildRequest) => Promise<T>,
 ): Promise<T> {
   const uploader = new ContextUploader(cluster, signal);
-  const scripts = `${cluster.installationDirectory}/deploy/images`;
-  // Release 2.3.0 has the second script, and takes the same request.
-  await uploader
-    .run(['test', '-e', `${scripts}/build-engine.sh`, '-o', '-e', `${scripts}/buildah.sh`])
-    .catch((cause: unknown) => {
-      const problem = "the cluster's container has an earlier release of Coxswain, which cannot build images";
-      throw new ClusterError('command-failed', problem, advice`run ${coxswain('start')} to update it`, { cause });
-    });
   try {
     const uploaded = await progress.loggedPhase('context copied', async (detail) => {
       detail('sending changed files');

@@ -62,7 +62,7 @@ export async function splitKubeconfig(file: string, disk = new NodeFiles()): Pro
 }
 
 /**
- * Creates the RBAC role of node-network, which snapshots from release 1.36.0 also lack. The other roles are built in.
+ * Creates the RBAC role of node-network. The other roles are built in.
  */
 export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<void> {
   const apiGroup = 'rbac.authorization.k8s.io';
