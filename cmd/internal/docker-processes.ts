@@ -15,6 +15,7 @@ import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engin
 import { isControlPlane } from '../../pkg/cluster-model/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
+import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
 import { logRotation } from '../../pkg/host/own-log.ts';
 import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 import { forwarderFiles } from '../../pkg/cluster-model/state/layout.ts';
@@ -60,6 +61,7 @@ export function forward(stateDirectory: string): Promise<void> {
         startRelay,
         // The engine publishes the API server on its own host, which may be another computer or outside this container.
         remoteHostOf(engine.address) !== undefined || isInContainer() ? apiPort : undefined,
+        clustersDirectory(process.env),
         { clock: new SystemClock(), random: new SystemRandom(), logger },
         signal,
       ),

@@ -10,6 +10,7 @@ import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
+import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
 import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/host-network/uplink/image-host.ts';
 import { Uplink } from '../../pkg/host-network/uplink/uplink.ts';
 import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
@@ -56,7 +57,14 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
   const stateDirectory = root && path.dirname(root);
   return [
     new ServiceForwarder(
-      { kubeconfig, stateFile, stateDirectory, nodes, open: openHostPorts },
+      {
+        kubeconfig,
+        stateFile,
+        stateDirectory,
+        clustersDirectory: clustersDirectory(process.env),
+        nodes,
+        open: openHostPorts,
+      },
       { clock: new SystemClock(), random: new SystemRandom(), logger },
     ),
   ];

@@ -121,6 +121,14 @@ export interface VmRecord {
 
 export const vmsFormat = json<VmRecord>((record) => (isJsonObject(record.ids) ? record : undefined));
 
+/** A port of the host that a cluster has published. */
+export interface PortClaim {
+  /** Identifies the port of the Service or the mapping. */
+  readonly id: string;
+  readonly port: number;
+  readonly protocol: 'TCP' | 'UDP';
+}
+
 export interface DashboardState {
   readonly port: number;
   /** Grants cluster administrator access. */

@@ -49,6 +49,8 @@ export const stateFiles = {
   gitIgnore: new StoredPath('.gitignore'),
   /** The port forwarder watches this file, so mappings change without a restart. It is removed with the record. */
   portMappings: new StoredFile('coxswain-ports.json', listFormat<PortMapping>('node')),
+  /** The port forwarders of the user's other clusters avoid these ports. It is removed with the record. */
+  portClaims: new StoredFile('coxswain-port-claims.json', listFormat<formats.PortClaim>('id')),
   /** Copies of the files that component flags name, under their percent-encoded paths. Removed with the record. */
   flagFiles: new StoredPath('coxswain-flag-files'),
   /** Removed with the cluster's containers. */

@@ -85,6 +85,9 @@ export interface HostListener {
   readonly server: Server | Socket;
 }
 
+/** The result is undefined for a request whose candidates are all taken. */
+export type OpenPorts = (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+
 function requestText({ protocol, candidates, address }: PortRequest): string {
   return `${candidates.join(',')}/${protocol}${address === undefined ? '' : `/${address}`}`;
 }

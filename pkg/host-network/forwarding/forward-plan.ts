@@ -4,10 +4,13 @@ import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../../cluster-model/config/port-mappings.ts';
 import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
 import { addressOfNode, ipv6AddressOf } from '../../cluster-model/contracts/topology.ts';
+import type { PortRequest } from './forward-listen.ts';
 
 export interface Target {
   readonly host: string;
   readonly port: number;
+  /** Whether a ready pod is behind it. A refusal then means that kube-proxy has yet to add its rule. */
+  readonly isReady?: boolean;
 }
 
 /** A port of a Service or a node to publish on the host. */
@@ -20,6 +23,10 @@ export interface PlannedPort extends Omit<ForwardedPort, 'wanted' | 'port' | 'us
 
 export const idOf = ({ service, servicePort, protocol, kind, address, candidates }: PlannedPort): string =>
   `${kind} ${service} ${servicePort}/${protocol} ${kind === 'Mapping' ? `${address} ${candidates[0]}` : ''}`;
+
+export function requestOf(plan: PlannedPort): PortRequest {
+  return plan.relayPort === undefined ? plan : { protocol: plan.protocol, candidates: [plan.relayPort] };
+}
 
 /** Returns the user's mappings, followed by the Service ports that they do not publish already. */
 export function withMappings(
@@ -137,6 +144,11 @@ export function portsOfKindCluster(
     if (spec?.type === 'NodePort') return kind === 'NodePort';
     return status?.loadBalancer?.ingress?.some(({ ip, hostname }) => ip || hostname) === true;
   });
+}
+
+/** A temporary cluster takes no well-known port, at which a parallel test or the user would expect another cluster. */
+export function onAnyFreePort(plan: PlannedPort): PlannedPort {
+  return plan.kind === 'Mapping' ? plan : { ...plan, candidates: [0] };
 }
 
 /** Returns PORT/PROTOCOL for each port on which the node itself, or a pod with its network, serves a Service. */

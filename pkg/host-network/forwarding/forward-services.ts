@@ -14,24 +14,28 @@ import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
+import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../../cluster-model/config/port-mappings.ts';
 import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
 import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
-import type { HostListener, PortRequest } from './forward-listen.ts';
+import type { HostListener, OpenPorts } from './forward-listen.ts';
 import {
   hostNetworkPorts,
   planPorts,
   idOf,
+  onAnyFreePort,
   portsOfKindCluster,
   portsOnNode,
+  requestOf,
   servingOrder,
   withMappings,
   type PlannedPort,
+  type Target,
 } from './forward-plan.ts';
 import { stateFiles } from '../../cluster-model/state/layout.ts';
 import { forwardTraffic } from './forward.ts';
+import { PortClaims } from './port-claims.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
@@ -40,10 +44,12 @@ export interface ServiceForwarderOptions {
   readonly stateFile: string;
   /** The directory with the user's port mappings, which may appear, change and disappear. */
   readonly stateDirectory?: string | undefined;
+  /** The directory with the user's other clusters, whose ports are avoided. */
+  readonly clustersDirectory?: string;
   readonly nodes: readonly string[];
   /** Whether the ports are opened on the only node, and not on the host. */
   readonly isOnNode?: boolean;
-  readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+  readonly open: OpenPorts;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
   readonly pass?: typeof forwardTraffic;
 }
@@ -64,6 +70,16 @@ function servedBy({ metadata, endpoints }: EndpointSlice): readonly string[] {
   return (endpoints ?? []).length === 0 ? [] : [`${metadata.namespace}/${metadata.labels?.[serviceLabel]}`];
 }
 
+function readyEndpoint({ endpoints }: EndpointSlice): Endpoint | undefined {
+  return endpoints?.find(({ conditions }) => conditions?.ready !== false);
+}
+
+/** One endpoint shows whether a Service has any, and whether one is ready. */
+function withOneEndpoint(slice: EndpointSlice): EndpointSlice {
+  const endpoint = readyEndpoint(slice) ?? slice.endpoints?.[0];
+  return { ...keepLabels(slice), endpoints: endpoint && [endpoint], ports: slice.ports };
+}
+
 /** Whether the load balancer `open` would rather have the port of `other`. Its last candidate is any free port. */
 function hasBetterPort(other: Open, { plan, listener }: Open): boolean {
   if (plan.kind !== 'LoadBalancer' || plan.protocol !== other.plan.protocol) return false;
@@ -75,8 +91,13 @@ function isPrivilegedAndClosed({ plan, listener }: Open): boolean {
   return plan.kind === 'Mapping' && listener === undefined && (plan.candidates[0] ?? 0) < 1024;
 }
 
-function requestOf(plan: PlannedPort): PortRequest {
-  return plan.relayPort === undefined ? plan : { protocol: plan.protocol, candidates: [plan.relayPort] };
+/** The port of a mapping is part of its ID. That of a node port changes when its Service is replaced. */
+function hasNewNodePort({ plan }: Open, wanted: PlannedPort): boolean {
+  return plan.kind === 'NodePort' && plan.candidates[0] !== wanted.candidates[0];
+}
+
+function hostPortOf({ plan, listener }: Open): number | undefined {
+  return listener !== undefined && plan.relayPort !== undefined ? plan.candidates[0] : listener?.port;
 }
 
 /** Watches Services, and publishes their node ports and load balancers on the host, beside the user's mappings. */
@@ -88,13 +109,18 @@ export class ServiceForwarder implements Runnable {
   #serving: readonly string[] = [];
   #written = '';
   readonly #open = new Map<string, Open>();
+  readonly #claims: PortClaims | undefined;
+  #hasReadyPod: (service: string) => boolean = () => false;
   readonly #isKindCluster: boolean;
+  readonly #isTemporary: boolean;
   constructor(options: ServiceForwarderOptions, deps: ClientDependencies) {
     this.#options = options;
     this.#deps = deps;
-    const { stateDirectory } = options;
-    this.#isKindCluster =
-      stateDirectory !== undefined && stateFiles.record.readUnlessDamaged(stateDirectory)?.spec.kindName !== undefined;
+    const { stateDirectory, clustersDirectory } = options;
+    if (stateDirectory && clustersDirectory) this.#claims = new PortClaims(stateDirectory, clustersDirectory);
+    const record = stateDirectory === undefined ? undefined : stateFiles.record.readUnlessDamaged(stateDirectory);
+    this.#isKindCluster = record?.spec.kindName !== undefined;
+    this.#isTemporary = record?.owner !== undefined;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -133,12 +159,9 @@ export class ServiceForwarder implements Runnable {
     const informer = new Informer(client, services, {}, this.#deps);
     const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
     const classes = new Informer(client, ingressClasses, {}, this.#deps);
-    const transform = (slice: EndpointSlice): EndpointSlice => ({
-      ...keepLabels(slice),
-      endpoints: slice.endpoints?.slice(0, 1),
-      ports: slice.ports,
-    });
-    const slices = new Informer(client, endpointSlices, { transform }, this.#deps);
+    const indexes = { readyService: (slice: EndpointSlice) => (readyEndpoint(slice) ? servedBy(slice) : []) };
+    const slices = new Informer(client, endpointSlices, { transform: withOneEndpoint, indexes }, this.#deps);
+    this.#hasReadyPod = (service) => slices.byIndex('readyService', service).length > 0;
     for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
     slices.onChange(({ object, previous }) => {
       if (previous === undefined || servedBy(object).length !== servedBy(previous).length) queue.add('ports');
@@ -202,16 +225,19 @@ export class ServiceForwarder implements Runnable {
     const all = isOnNode
       ? portsOnNode(ofServices, rows, this.#serving, reservedPorts)
       : withMappings(ofServices, mappings, nodes);
-    const wanted = new Map(
-      (this.#isKindCluster ? portsOfKindCluster(all, rows) : all).map((port) => [idOf(port), port]),
-    );
+    const published = this.#isKindCluster ? portsOfKindCluster(all, rows) : all;
+    const wanted = new Map(published.map((plan) => [idOf(plan), this.#isTemporary ? onAnyFreePort(plan) : plan]));
     // Mappings have priority, so a change reassigns all ports. Established connections stay open.
     const isRemapped = JSON.stringify(mappings) !== this.#mappings;
     this.#mappings = JSON.stringify(mappings);
     const closed: Open[] = [];
-    for (const [id, open] of this.#open)
-      if (!wanted.has(id) || isRemapped || (open.plan.kind === 'Mapping' && open.listener === undefined))
+    for (const [id, open] of this.#open) {
+      const plan = wanted.get(id);
+      const isClosedMapping = open.plan.kind === 'Mapping' && open.listener === undefined;
+      if (plan === undefined || isRemapped || isClosedMapping || hasNewNodePort(open, plan)) {
         closed.push(this.#close(open));
+      }
+    }
     this.#reassign([...wanted.values()], closed);
     const fresh: PlannedPort[] = [];
     for (const [id, plan] of wanted) {
@@ -221,6 +247,33 @@ export class ServiceForwarder implements Runnable {
     }
     if (fresh.length > 0) await this.#listen(fresh, closed);
     if (fresh.length > 0 || closed.length > 0) await this.#write();
+    await this.#claimOpenPorts();
+  }
+
+  /** Every cluster has an ingress controller. Until it is used, it must not keep port 80 for a cluster that is stopped. */
+  async #claimOpenPorts(): Promise<void> {
+    const isIngressClaimed = this.#isTemporary || this.#serving.includes(ingressService);
+    const claims = [...this.#open].flatMap(([id, open]) => {
+      const port = hostPortOf(open);
+      const isClaimed = open.plan.service !== ingressService || isIngressClaimed;
+      return port !== undefined && isClaimed ? { id, port, protocol: open.plan.protocol } : [];
+    });
+    await this.#claims?.add(claims);
+  }
+
+  #targets({ service, targets }: PlannedPort): readonly Target[] {
+    return this.#hasReadyPod(service) ? targets.map((target) => ({ ...target, isReady: true })) : targets;
+  }
+
+  /** Returns who has each port that `open` would rather have. */
+  #betterPortHolders(open: Open): readonly (readonly [port: string, holder: string])[] {
+    const { plan, listener } = open;
+    const services = [...this.#open.values()].filter((other) => hasBetterPort(other, open));
+    const clusters = plan.candidates.slice(0, plan.candidates.indexOf(listener?.port ?? 0)).flatMap((port) => {
+      const cluster = this.#claims?.claimant(plan, port);
+      return cluster === undefined ? [] : [[String(port), `the cluster "${cluster}"`] as const];
+    });
+    return [...clusters, ...services.map((other) => [String(other.listener?.port), other.plan.service] as const)];
   }
 
   #close(open: Open): Open {
@@ -249,12 +302,12 @@ export class ServiceForwarder implements Runnable {
 
   async #listen(fresh: readonly PlannedPort[], closed: readonly Open[]): Promise<void> {
     const reported = new Set(closed.filter(({ listener }) => listener === undefined).map(({ plan }) => idOf(plan)));
-    const { pass = forwardTraffic } = this.#options;
-    const listeners = await this.#options.open(fresh.map(requestOf));
+    const { pass = forwardTraffic, open: openPorts } = this.#options;
+    const listeners = await (this.#claims?.open(fresh, openPorts) ?? openPorts(fresh.map(requestOf)));
     for (const [index, plan] of fresh.entries()) {
       const open: Open = { plan, listener: listeners[index] };
       this.#open.set(idOf(plan), open);
-      if (open.listener !== undefined) pass(open.listener.server, () => open.plan.targets);
+      if (open.listener !== undefined) pass(open.listener.server, () => this.#targets(open.plan));
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
       if (open.listener !== undefined && [open.listener.port, 0].includes(plan.relayPort ?? candidates[0] ?? 0))
@@ -265,20 +318,16 @@ export class ServiceForwarder implements Runnable {
   }
 
   async #write(): Promise<void> {
-    const all = [...this.#open.values()];
-    const rows = all.map((open): ForwardedPort => {
+    const rows = [...this.#open.values()].map((open): ForwardedPort => {
       const { service, servicePort, protocol, kind, candidates, address, relayPort } = open.plan;
-      const holders = all.filter((other) => hasBetterPort(other, open));
+      const port = hostPortOf(open);
+      const holders = this.#betterPortHolders(open);
       return {
         ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
         ...(address !== undefined && { address }),
-        ...(open.listener !== undefined && {
-          port: relayPort === undefined ? open.listener.port : (candidates[0] ?? 0),
-        }),
+        ...(port !== undefined && { port }),
         ...(relayPort !== undefined && { relayPort }),
-        ...(holders.length > 0 && {
-          usedBy: Object.fromEntries(holders.map(({ plan, listener }) => [String(listener?.port), plan.service])),
-        }),
+        ...(holders.length > 0 && { usedBy: Object.fromEntries(holders) }),
       };
     });
     const text = JSON.stringify(rows);

@@ -71,6 +71,18 @@ test('a connection goes to the first target that accepts it, and either side can
   echo.close();
 });
 
+test('a connection to a Service with a ready pod waits until its port opens', async () => {
+  const late = createServer((socket) => socket.end('hello').resume());
+  const latePort = await listening(late);
+  late.close();
+  const front = createServer();
+  forwardConnections(front, () => [{ host: '127.0.0.1', port: latePort, isReady: true }]);
+  front.on('connection', () => setTimeout(() => late.listen(latePort, '127.0.0.1'), 100));
+  expect(await exchange(await listening(front), '')).toBe('hello');
+  front.close();
+  late.close();
+});
+
 const bound = (socket: Socket): Promise<number> =>
   new Promise((resolve) => {
     socket.bind(0, '127.0.0.1', () => resolve(socket.address().port));

@@ -1,6 +1,8 @@
 import { Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { errorCode } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { abortConnection, splice } from '../../base/splice.ts';
 import { serveUntil } from '../../host/serve-until.ts';
@@ -9,9 +11,11 @@ import type { Target } from './forward-plan.ts';
 
 /** A node that is off does not respond at all, so the next one is tried after this timeout. */
 const connectTimeoutMs = 1_000;
+/** A client that has just seen its pod become ready is faster than kube-proxy, so its connection waits for the rule. */
+const retryMs = 50;
+const retriesMax = 100;
 
-/** Connects to the first target that accepts; rejects when none does. */
-export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
+async function tryEachTarget(targets: readonly Target[]): Promise<Socket> {
   let cause: unknown = new Error('there is no target');
   for (const [index, { host, port }] of targets.entries()) {
     let timer: NodeJS.Timeout | undefined;
@@ -29,6 +33,19 @@ export async function connectFirst(targets: readonly Target[]): Promise<Socket> 
     }
   }
   throw cause;
+}
+
+/** Connects to the first target that accepts; rejects when none does. */
+export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await tryEachTarget(targets);
+    } catch (err) {
+      const isEarly = errorCode(err) === 'ECONNREFUSED' && targets.some(({ isReady }) => isReady);
+      if (!isEarly || retries === retriesMax) throw err;
+      await delay(retryMs);
+    }
+  }
 }
 
 /** Forwards a server's connections. `targets` is called for each connection. */

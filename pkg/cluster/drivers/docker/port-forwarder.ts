@@ -79,6 +79,7 @@ export class PortForwarder {
   async run(
     startRelay: () => Promise<Duplex>,
     hostApiPort: number | undefined,
+    clustersDirectory: string,
     deps: ClientDependencies,
     stop: AbortSignal,
   ): Promise<void> {
@@ -92,6 +93,7 @@ export class PortForwarder {
       kubeconfig: forwarderFiles.kubeconfig.pathIn(this.#stateDirectory),
       stateFile: forwarderFiles.ports.pathIn(this.#stateDirectory),
       stateDirectory: this.#stateDirectory,
+      clustersDirectory,
       open: openPorts,
       pass: relay.pass.bind(relay),
     };
