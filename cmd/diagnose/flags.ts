@@ -2,7 +2,7 @@ import { OptionError } from '../../pkg/base/options.ts';
 import { severities, type Severity } from '../../pkg/diagnosis/model/severity.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import { connectionFlags } from '../../pkg/kubectl/flags/flag-sets.ts';
-import { on, text } from '../../pkg/kubectl/flags/flag.ts';
+import { duration, on, text } from '../../pkg/kubectl/flags/flag.ts';
 import { parseFlags, type Flags } from '../../pkg/kubectl/flags/flags.ts';
 
 export const diagnoseFlagTable = {
@@ -11,6 +11,7 @@ export const diagnoseFlagTable = {
   'all-namespaces': on('A'),
   output: text('o'),
   'fail-on': text(),
+  grace: duration(),
   help: on('h'),
 };
 
@@ -33,6 +34,7 @@ export function parseArguments(argv: readonly string[]): Flags {
   }
   const output = flags.text('output', 'text');
   if (output !== 'text' && output !== 'json') throw new OptionError(`--output: "${output}" must be text or json`);
+  if (flags.ms('grace', 0) < 0) throw new OptionError('--grace: must not be negative');
   if (flags.args.length > 0)
     throw new OptionError(`unexpected argument "${flags.args[0]}"; see "coxswain diagnose --help"`);
   if (flags.has('namespace') && flags.on('all-namespaces'))

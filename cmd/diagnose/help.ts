@@ -7,6 +7,7 @@ export const diagnoseFlags: readonly (readonly [string, string])[] = [
   ['-A, --all-namespaces', 'Check all namespaces, and fail if that is forbidden.'],
   ['-o, --output FORMAT', 'Print as text or json.'],
   ['--fail-on SEVERITY', 'Exit with 1 from this severity up: error (default), warning or note.'],
+  ['--grace DURATION', 'Give pods this long to start or terminate (default: 1m).'],
   ['--kubeconfig FILE', 'Read this file instead of $KUBECONFIG or ~/.kube/config.'],
   ['--context NAME', 'Use this context instead of the current one.'],
 ];

@@ -5,9 +5,11 @@ import { silentLogger } from '../../pkg/base/log.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
+import { until } from '../../pkg/base/testing/until.ts';
+import type { ApiClient } from '../../pkg/client/api-client.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
-import { services } from '../../pkg/client/resources.ts';
+import { pods, services } from '../../pkg/client/resources.ts';
 import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { diagnose, diagnoseOnFailure } from '../../pkg/recording/diagnose-on-failure.ts';
 import { main } from './main.ts';
@@ -16,11 +18,15 @@ const directory = temporaryDirectory('diagnose-');
 const kubeconfig = path.join(directory, 'kubeconfig');
 let plane: Awaited<ReturnType<typeof startControlPlane>>;
 
+function connect(text: string): ApiClient {
+  const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
+  return connectClient(parseKubeconfig(text, { file: kubeconfig }), deps);
+}
+
 beforeAll(async () => {
   plane = await startControlPlane();
   writeFileSync(kubeconfig, plane.kubeconfig);
-  const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
-  const client = connectClient(parseKubeconfig(plane.kubeconfig, { file: kubeconfig }), deps);
+  const client = connect(plane.kubeconfig);
   const spec = { selector: { app: 'web' }, ports: [{ port: 80 }] };
   await client.create(services, {
     apiVersion: 'v1',
@@ -83,9 +89,30 @@ test.each([
   expect(await run(flag)).toEqual({ code: 2, stdout: '', stderr: `diagnose: ${message}\n` });
 });
 
-test.each(['-o yaml', '-A -n a', 'pods', '--watch', '--fail-on=info'])('rejects "%s"', (line) =>
-  expect(run(...line.split(' '))).rejects.toThrow(OptionError),
+test.each(['-o yaml', '-A -n a', 'pods', '--watch', '--fail-on=info', '--grace=soon', '--grace=-1s'])(
+  'rejects "%s"',
+  (line) => expect(run(...line.split(' '))).rejects.toThrow(OptionError),
 );
+
+test('--grace=0s reports a pod that has only just started', async () => {
+  const fresh = await startControlPlane({ nodes: 1, containers: 'simulated' });
+  const file = path.join(directory, 'fresh');
+  writeFileSync(file, fresh.kubeconfig);
+  const client = connect(fresh.kubeconfig);
+  try {
+    const metadata = { namespace: 'default', name: 'web' };
+    const containers = [{ name: 'web', image: 'nginx', readinessProbe: { exec: { command: ['false'] } } }];
+    await client.create(pods, { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers } });
+    await until(async () => (await client.get(pods, metadata)).status?.phase === 'Running');
+    expect((await run(`--kubeconfig=${file}`)).code).toBe(0);
+    const { code, stdout } = await run(`--kubeconfig=${file}`, '--grace=0s');
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/not ready/);
+  } finally {
+    client.close();
+    await fresh.stop();
+  }
+});
 
 test('diagnoseOnFailure appends the findings to the error of a test', async () => {
   const failing = diagnoseOnFailure(

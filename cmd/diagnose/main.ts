@@ -27,6 +27,7 @@ async function run(flags: Flags, threshold: Severity): Promise<number> {
     const diagnosis = await diagnoseCluster(transport, {
       namespace: flags.has('namespace') ? flags.text('namespace') : undefined,
       fallbackNamespace: flags.on('all-namespaces') ? undefined : context.namespace,
+      graceMs: flags.has('grace') ? flags.ms('grace', 0) : undefined,
       kubectlFlags: Object.fromEntries(
         clusterFlags.filter((name) => flags.isSet(name)).map((name) => [name, flags.text(name, '')]),
       ),
