@@ -13,7 +13,8 @@ import { clusterFlags, currentFlags } from './cluster-flags.ts';
 import { parseCommandLine, type CommandLine, type CommandRow } from './command-line.ts';
 import { commands, requestFlags } from './commands.ts';
 import { flagsHelp } from './help.ts';
-import { execOnNode, setLink, status } from './inspection.ts';
+import { execOnNode, setLink } from './inspection.ts';
+import { status } from './status.ts';
 import { buildAllImages, writeNodeImage } from './images.ts';
 import {
   createOrStart,

@@ -3,6 +3,8 @@ export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
   'checkpoint',
   'rollback',
+  'url',
+  'report',
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],
   ...['image build', 'image list', 'image tag', 'image remove', 'image prune', 'docker-env'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],

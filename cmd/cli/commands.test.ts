@@ -16,6 +16,12 @@ import type { RecordingBackends } from './testing/recording-backend.ts';
 const directory = path.join(__dirname, 'testdata/commands');
 const host = new SimulatedHost();
 const checkStatuses = new Map<string, string>();
+const serviceSpecs = new Map<string, unknown>();
+const table = {
+  columnDefinitions: [{ name: 'Name' }, { name: 'Restarts' }],
+  rows: [{ cells: ['first', 0], object: { metadata: { namespace: 'default' } } }],
+};
+let apiError: Error | undefined;
 let backends: RecordingBackends;
 
 const checksOfDriver = (driver: string) => async () => [
@@ -41,9 +47,21 @@ replaceExports('rootfs/build-images', {
 replaceExports('cluster/drivers/docker/image-recipe', {
   buildNodeImage: (build: ImageBuild, use: (archive: string) => Promise<void>) => use(describeBuild(build)),
 });
+replaceExports('recording/record-on-failure', {
+  recordCluster: async (_: unknown, file: string) =>
+    apiError === undefined ? host.record(`recordCluster ${file}`) : Promise.reject(apiError),
+});
 jest.doMock('../../pkg/client/connect-client.ts', () => ({
   connectClient: () => ({
     patch: async (_resource: unknown, _key: unknown, patch: unknown) => host.record(`patch ${JSON.stringify(patch)}`),
+    async get(_resource: unknown, { namespace, name }: { readonly namespace: string; readonly name: string }) {
+      if (apiError !== undefined) throw apiError;
+      const spec = serviceSpecs.get(`${namespace}/${name}`);
+      if (spec !== undefined) return { metadata: { namespace, name }, spec };
+      const { errorFromResponse } = await import('../../pkg/client/client-error.ts');
+      throw errorFromResponse(404, `services "${name}" not found`, undefined);
+    },
+    raw: async () => (apiError === undefined ? table : Promise.reject(apiError)),
     close: () => undefined,
   }),
 }));
@@ -51,6 +69,8 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
 async function setUp(): Promise<TranscriptCommands> {
   host.boot(1000);
   checkStatuses.clear();
+  serviceSpecs.clear();
+  apiError = undefined;
   const coxswain = await installCoxswain(host);
   backends = new (await import('./testing/recording-backend.ts')).RecordingBackends(host);
   const replies = new Map<string, { readonly code: number; readonly stdout: string; readonly stderr: string }>();
@@ -77,6 +97,8 @@ async function setUp(): Promise<TranscriptCommands> {
         if (action === 'snapshot') await cluster.snapshot();
         await cluster.stop({ purge: true });
       }),
+    service: ([name = '', spec = '']) => serviceSpecs.set(name, JSON.parse(spec)),
+    'api-error': ([message]) => (apiError = new Error(message)),
     'fail-next': ([call]) => (backends.failing = call),
     'host-check': ([driver = '', status = '']) => checkStatuses.set(driver, status),
     publish: (ports) => (backends.servicePorts = ports.map((port) => JSON.parse(port) as ForwardedPort)),

@@ -68,7 +68,7 @@ export const commands = {
     summary: 'Show the nodes, pods and published ports of a cluster',
     details: 'The exit code is 1 unless the API server responds.',
     ...byName,
-    flags: selection,
+    flags: [...selection, output('json')],
   },
   stop: {
     group: clusters,
@@ -170,6 +170,14 @@ export const commands = {
     ...byName,
     flags: [name, { name: 'merge', description: 'Add the context to your kubeconfig and select it.' }, kubeconfig],
   },
+  url: {
+    group: working,
+    summary: 'Print the URL of a NodePort or LoadBalancer Service on this host',
+    details: 'It waits until the port is published. The defaults are the namespace "default" and the first port.',
+    usage: '[NAMESPACE/]SERVICE[:PORT]',
+    argumentsMax: 1,
+    flags: selection,
+  },
   shell: {
     group: working,
     summary: 'Open a shell, or run a command, on a node',
@@ -186,6 +194,15 @@ export const commands = {
     usage: '[NAME] [DIR]',
     completes: 'file',
     argumentsMax: 2,
+    flags: selection,
+  },
+  report: {
+    group: working,
+    summary: "Diagnose a failed test's cluster, and save its logs and a recording",
+    details:
+      'The files go to a new directory in coxswain-reports, and the text goes to the standard error. With COXSWAIN_KEEP=1, a temporary cluster becomes permanent, and the standard output is "kept".',
+    usage: 'TEST',
+    argumentsMax: 1,
     flags: selection,
   },
   dashboard: {

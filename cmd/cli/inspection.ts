@@ -17,7 +17,6 @@ import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operatio
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { ClusterNode } from '../../pkg/cluster-model/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
-import { printStatus } from '../../pkg/cluster/operations/print-status.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action, Session } from './session.ts';
@@ -60,11 +59,6 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
   );
   session.write(table([['NAME', 'STATUS', 'NODES', 'DRIVER', 'API SERVER', 'VERSION'], ...rows]));
   for (const { name, error } of summaries) if (error !== undefined) session.warn(advice`${name}: ${error}`);
-}
-
-export async function status(line: CommandLine, session: Session): Promise<void> {
-  const { cluster, host } = selectCluster(line, session, line.args[0]);
-  if (!(await printStatus(cluster, host.bundle, session.write, session.isPrivate))) process.exitCode = 1;
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {

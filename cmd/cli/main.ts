@@ -10,13 +10,15 @@ import { dockerEnv } from './docker-env.ts';
 import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
 import { buildImage } from './image-build.ts';
 import { listImages, load, pruneImages, removeImages, tagImage } from './image-commands.ts';
-import { dashboard, kubeconfig, list, logs, setLink, shell, status } from './inspection.ts';
+import { dashboard, kubeconfig, list, logs, setLink, shell } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
 import { checkpoint, rollback } from './checkpoints.ts';
 import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { environmentName } from './select-cluster.ts';
 import { namedReports } from './reports.ts';
 import { Session, type Action } from './session.ts';
+import { report } from './report.ts';
+import { status, url } from './status.ts';
 import { tunnel } from './tunnel.ts';
 import { otherToolsHint } from './other-tools.ts';
 import { imageGroup, isCommand, splitCommand, type CommandName } from './command-names.ts';
@@ -39,6 +41,8 @@ const actions: Readonly<Record<CommandName, Action>> = {
   ...{ doctor, version, prune, help },
   checkpoint,
   rollback,
+  url,
+  report,
   'image build': buildImage,
   'image list': listImages,
   'image tag': tagImage,

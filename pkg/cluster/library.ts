@@ -18,6 +18,7 @@ export type {
   ClusterNode,
   CommandOptions,
   CommandResult,
+  PublishedPort,
   StopOptions,
 } from '../cluster-model/contracts/node.ts';
 export { startCluster, type ClusterOptions } from './library/start-cluster.ts';

@@ -56,7 +56,9 @@ async function readRecordingText(cluster: Recordable, options: RecordOptions, si
 
 /** Writes the recent changes of a cluster to a file. Open it with `coxswain dashboard FILE`. */
 export async function recordCluster(cluster: Recordable, file: string, options: RecordOptions = {}): Promise<void> {
-  const recording = await compressRecording(await readRecordingText(cluster, options));
+  const recording = await compressRecording(
+    await readRecordingText(cluster, options, AbortSignal.timeout(recordingMsMax)),
+  );
   await mkdir(path.dirname(path.resolve(file)), { recursive: true });
   await replaceFile(file, recording, { mode: 0o600 });
 }
@@ -65,9 +67,10 @@ const fileNameMax = 80;
 /** A cluster that hangs must not keep `stop` waiting for its recording. */
 const recordingMsMax = 60_000;
 
-function recordingName(title: string, index: number): string {
+/** `index` counts the earlier tests with the same title. */
+export function fileNameOfTest(title: string, index: number): string {
   const name = title.replaceAll(/[^\p{L}\p{N}]+/gu, '-').replaceAll(/^-|-$/g, '');
-  return `${name.slice(0, fileNameMax) || 'test'}${index === 0 ? '' : `-${index + 1}`}.json.gz`;
+  return `${name.slice(0, fileNameMax) || 'test'}${index === 0 ? '' : `-${index + 1}`}`;
 }
 
 /**
@@ -78,7 +81,7 @@ async function addRecording(folder: string, title: string, firstIndex: number, t
   const recording = await compressRecording(text);
   await mkdir(path.resolve(folder), { recursive: true });
   for (let index = firstIndex; ; index++) {
-    const file = path.join(folder, recordingName(title, index));
+    const file = path.join(folder, `${fileNameOfTest(title, index)}.json.gz`);
     try {
       await writeFile(file, recording, { flag: 'wx', mode: 0o600 });
       return file;

@@ -69,6 +69,10 @@ export function isOfflineEnvironment(env: Readonly<Record<string, string | undef
   return isSwitchedOn(env['COXSWAIN_OFFLINE']);
 }
 
+export function isKeepEnvironment(env: Readonly<Record<string, string | undefined>>): boolean {
+  return isSwitchedOn(env['COXSWAIN_KEEP']);
+}
+
 export function isFastTimersEnvironment(env: Readonly<Record<string, string | undefined>>): boolean {
   return isSwitchedOn(env['COXSWAIN_FAST_TIMERS']);
 }

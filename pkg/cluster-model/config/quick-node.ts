@@ -31,3 +31,6 @@ export function singleNodeService(
     command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...flags],
   };
 }
+
+/** In a node that is a container, this file lists the ports that are open for load balancers. */
+export const balancerPortsFile = '/run/load-balancer-ports.json';

@@ -19,6 +19,7 @@ export type DriverFeature =
   | 'image build'
   | 'docker-env'
   | 'upgrade --kubernetes-version'
+  | 'url'
   | 'disconnect';
 
 interface DriverTraits {
@@ -47,6 +48,7 @@ export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
       load: 'push the image to a registry that the nodes can reach',
       image: advice`run crictl on each node (${coxswain('shell', 'NODE', 'crictl', 'images')})`,
       'image build': 'build the image with Docker or Podman, and push it to a registry that the nodes can reach',
+      url: "connect to a node's address, at the Service's node port",
       'upgrade --kubernetes-version':
         'run "kubeadm upgrade apply VERSION" on m-k8s, then "kubeadm upgrade node" on the others',
     },

@@ -82,8 +82,25 @@ export interface ForwardedPort {
   readonly port?: number;
   /** The port of 127.0.0.1 to which a container of the host's engine relays `port`. */
   readonly relayPort?: number;
-  /** The Services that have ports which this one prefers, by port. */
+  /** The Services and the other clusters that have ports which this one prefers, by port. */
   readonly usedBy?: Readonly<Record<string, string>>;
+}
+
+/** Says where a client on the host reaches a port of the cluster. */
+export interface PublishedPort {
+  /** A Service of the type LoadBalancer also has an entry for each of its node ports. */
+  readonly type: 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The Service, as NAMESPACE/NAME, unless this is a mapping. */
+  readonly service?: string;
+  /** The node of a mapping. */
+  readonly node?: string;
+  /** The port of the Service or the node. */
+  readonly port: number;
+  readonly protocol: 'TCP' | 'UDP';
+  readonly host: string;
+  readonly hostPort: number;
+  /** The scheme is `udp` for UDP, `https` for port 443, and otherwise `http`. */
+  readonly url: string;
 }
 
 /** Runs the nodes on which a back end bootstraps Kubernetes. */
@@ -133,6 +150,8 @@ export interface Cluster extends WorkloadCluster {
   readonly kubeconfigFile: string;
   /** The nodes, to run commands on or to power off. */
   readonly nodes: readonly ClusterNode[];
+  /** The ports that are published on the host now, as in `coxswain status --output=json`. */
+  publishedPorts(): Promise<readonly PublishedPort[]>;
   /** Saves the cluster to a file for the option `from`, as `coxswain save` does. The file contains private keys. */
   saveTo(file: string): Promise<void>;
   /**

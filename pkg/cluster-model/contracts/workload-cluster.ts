@@ -43,6 +43,11 @@ export interface WorkloadCluster extends ClusterHandle<ClusterState> {
    * engine, or the path of an archive or an OCI layout. An error names the source.
    */
   loadImage(...sources: readonly string[]): Promise<void>;
+  /**
+   * Returns the URL on the host of a NodePort or LoadBalancer Service, as soon as that is published. `service` is
+   * `[NAMESPACE/]NAME[:PORT]`. The defaults are the namespace `default` and the first port.
+   */
+  url(service: string): Promise<string>;
   /** Builds a Dockerfile, and loads the image. The error of a failed build ends with the output of its steps. */
   buildImage(options: BuildImageOptions): Promise<void>;
   /**

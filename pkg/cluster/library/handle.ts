@@ -8,7 +8,7 @@ import { noteCluster } from '../../recording/running-tests.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
 import { readLibraryBuild } from '../../builder/library-options.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { Cluster, StopOptions } from '../../cluster-model/contracts/node.ts';
+import type { Cluster, PublishedPort, StopOptions } from '../../cluster-model/contracts/node.ts';
 import { Progress } from '../../cluster-model/contracts/progress.ts';
 import {
   type BuildImageOptions,
@@ -22,6 +22,7 @@ import { rewordForLibrary } from '../library-errors.ts';
 import { LocalCluster } from '../cluster.ts';
 import type { RemovableCluster } from '../temporary/temporary-cluster.ts';
 import { exportLogs } from '../operations/export-logs.ts';
+import { publishedPorts, publishedUrl } from '../operations/published-ports.ts';
 import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
 
 const buildOutputCharactersMax = 8_000;
@@ -129,6 +130,14 @@ class ClusterOperations {
     });
   }
 
+  url(service: string): Promise<string> {
+    return this.#run((cluster) => publishedUrl(cluster, service));
+  }
+
+  publishedPorts(): Promise<readonly PublishedPort[]> {
+    return this.#run(async (cluster) => publishedPorts((await cluster.open()).publishedPorts()));
+  }
+
   async saveTo(file: string): Promise<void> {
     await this.#run((cluster) => cluster.save(path.resolve(file)));
   }
@@ -173,6 +182,8 @@ export async function createHandle(running: RemovableCluster, host: ClusterHost)
     loadImage: (...sources) => operations.loadImage(sources),
     buildImage: (options) => operations.buildImage(options),
     exportLogs: (directory) => operations.exportLogs(directory),
+    url: (service) => operations.url(service),
+    publishedPorts: () => operations.publishedPorts(),
     saveTo: (file) => operations.saveTo(file),
     stop: (options) => operations.stop(options),
     [Symbol.asyncDispose]: () => operations.stop(),

@@ -38,6 +38,7 @@ import { ControlClient } from '../modes/quick/control-client.ts';
 import { lastFlagValue } from './container-flags.ts';
 import { exportContainerLogs } from './container-logs.ts';
 import { startFailure, warningsIn } from './container-output.ts';
+import { containerServiceUrl } from './container-url.ts';
 import { buildWithEngine } from './engine-build.ts';
 import { ImageLoader } from './image-loader.ts';
 import { clusterWaitStrategy } from './wait-for-cluster.ts';
@@ -284,6 +285,11 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     const loader = await this.#imageLoader();
     const pull = this.#isOffline ? undefined : pullWithLogin;
     await buildWithEngine({ docker: await connectEngine(), loader, pull }, options);
+  }
+
+  /** Returns the URL of a NodePort or LoadBalancer Service. Pass its port to `withExposedPorts` before the start. */
+  url(service: string): Promise<string> {
+    return containerServiceUrl(this, service);
   }
 
   /** Writes the logs of the node and of all containers to a directory. Resolves with one line for each missing item. */

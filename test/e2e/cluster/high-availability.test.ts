@@ -1,6 +1,6 @@
-import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { printStatus } from '../../../pkg/cluster/operations/print-status.ts';
+import { formatAdvice, joinAdvice } from '../../../pkg/base/advice.ts';
+import { readStatus } from '../../../pkg/cluster/operations/read-status.ts';
 import {
   curl,
   driver,
@@ -107,10 +107,9 @@ test('with two nodes lost, pods and cached reads keep working, writes fail with 
   const write = await tryKubectl(['create', 'configmap', 'never', '--request-timeout=15s']);
   expect(write.code).not.toBe(0);
   expect(write.stderr).toMatch(/etcdserver: (request timed out|no leader)|timed? ?out/i);
-  let output = '';
   const cluster = new LocalCluster(stateDirectory, quietHost(openBackend));
-  await printStatus(cluster, path.resolve('dist/coxswain.cjs'), (text) => (output += text));
-  expect(output).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
+  const { warnings } = await readStatus(cluster);
+  expect(formatAdvice(joinAdvice(warnings, '\n'))).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
 
   for (const name of names) await clusterNode(name).powerOn();
   await healthy();

@@ -60,6 +60,11 @@ afterAll(async () => {
 test('a load balancer has an address for pods, and its port can be published', async () => {
   await shell('kubectl run web --image=nginx; kubectl expose pod web --port=80 --type=LoadBalancer');
   expect(await publishedPage()).toContain('Welcome to nginx!');
+  expect(await cluster.url('web')).toBe(`http://${cluster.getHost()}:${cluster.getMappedPort(80)}`);
+  await shell('kubectl create service nodeport hidden --tcp=80 --node-port=30080');
+  await expect(cluster.url('hidden')).rejects.toMatchObject({
+    fix: expect.stringContaining('withExposedPorts(30080)'),
+  });
   const address = await shell('kubectl get service web -o jsonpath={.status.loadBalancer.ingress[0].ip}');
   expect(await podOutput('busybox', `wget -qO- http://${address}/`)).toContain('Welcome to nginx!');
   await cluster.reset();

@@ -41,7 +41,7 @@ export function quorumWarning(nodes: readonly ClusterNode[]): Advice {
   const needed = Math.floor(members.length / 2) + 1;
   return members.length - off.length >= needed
     ? ''
-    : advice`etcd has no quorum: it needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} down; run ${coxswain('start')}\n`;
+    : advice`etcd has no quorum: it needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} down; run ${coxswain('start')}`;
 }
 
 const taint = 'node-role.kubernetes.io/control-plane';

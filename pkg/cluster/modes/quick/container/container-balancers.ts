@@ -2,6 +2,7 @@
 import type { Runnable } from '../../../../base/lifecycle.ts';
 import type { ClientDependencies } from '../../../../client/api-client.ts';
 import { allRanges, isDualStack, type ClusterRanges } from '../../../../cluster-model/config/address-ranges.ts';
+import { balancerPortsFile } from '../../../../cluster-model/config/quick-node.ts';
 import { chooseNodeNetwork } from '../../../../cluster-model/config/node-network.ts';
 import { balancerPool, gatewayOf, ipv6AddressOf } from '../../../../cluster-model/contracts/topology.ts';
 import { ServiceForwarder } from '../../../../host-network/forwarding/forward-services.ts';
@@ -16,6 +17,8 @@ export function containerBalancerPool(ranges: ClusterRanges): string {
 
 /** Opens the ports of load balancers in the container, where the engine can publish them. `address` is the node's. */
 export function containerPortForwarder(kubeconfig: string, address: string, deps: ClientDependencies): Runnable {
-  const stateFile = '/run/load-balancer-ports.json';
-  return new ServiceForwarder({ kubeconfig, stateFile, nodes: [address], open: openPorts, isOnNode: true }, deps);
+  return new ServiceForwarder(
+    { kubeconfig, stateFile: balancerPortsFile, nodes: [address], open: openPorts, isOnNode: true },
+    deps,
+  );
 }

@@ -1,0 +1,61 @@
+/** What a test's fixture needs after a failure, before the next rollback destroys the evidence. */
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { errorCode, errorMessage } from '../../base/errors.ts';
+import { shellArgument } from '../../base/shell/quote.ts';
+import { builtInCommand, builtInKubectl } from '../../host/built-in-kubectl.ts';
+import { provideConnectionFile, readConnection } from '../../host/connection.ts';
+import { runCommand } from '../../host/run-command.ts';
+import { fileNameOfTest, recordCluster } from '../../recording/record-on-failure.ts';
+import type { LocalCluster } from '../cluster.ts';
+import { exportLogs } from './export-logs.ts';
+
+const reportsDirectory = 'coxswain-reports';
+
+/** It replaces no report, because tests in other files and processes can have the same name. */
+async function createReportDirectory(testName: string): Promise<string> {
+  await mkdir(reportsDirectory, { recursive: true });
+  for (let index = 0; ; index++) {
+    const directory = path.resolve(reportsDirectory, fileNameOfTest(testName, index));
+    try {
+      await mkdir(directory, { mode: 0o700 });
+      return directory;
+    } catch (err) {
+      if (errorCode(err) !== 'EEXIST') throw err;
+    }
+  }
+}
+
+/** The flag also goes into the suggested commands, which would otherwise act on the reader's own cluster. */
+async function diagnose({ stateDirectory }: LocalCluster, bundle: string): Promise<string> {
+  const flags = ['--grace=0s', `--kubeconfig=${provideConnectionFile(stateDirectory)}`];
+  const [program, ...args] = builtInCommand(bundle, ['diagnose', ...flags]);
+  const { stdout, stderr } = await runCommand(program, args);
+  return `${stdout}${stderr}`.trimEnd();
+}
+
+async function saveLogs(cluster: LocalCluster, bundle: string, directory: string): Promise<string> {
+  const { stateDirectory } = cluster;
+  const { nodes } = await cluster.status();
+  const kubectl = builtInKubectl({ bundle, stateDirectory });
+  const problems = await exportLogs({ stateDirectory, nodes, kubectl }, directory);
+  return [...problems.map((problem) => `Warning: ${problem}`), `The logs are in ${directory}`].join('\n');
+}
+
+async function saveRecording({ stateDirectory }: LocalCluster, title: string, directory: string): Promise<string> {
+  const file = path.join(directory, 'recording.json.gz');
+  await recordCluster({ kubeconfig: readConnection(stateDirectory) }, file, { title });
+  return `To replay the test, run: coxswain dashboard ${shellArgument(file)}`;
+}
+
+/** Saves the logs and a recording, and returns the diagnosis. The cluster may be broken, so it collects what it can. */
+export async function reportFailure(cluster: LocalCluster, bundle: string, testName: string): Promise<string> {
+  const directory = createReportDirectory(testName);
+  const warning = (action: string) => (err: unknown) => `Warning: cannot ${action}: ${errorMessage(err)}`;
+  const parts = await Promise.all([
+    diagnose(cluster, bundle).catch(warning('diagnose the cluster')),
+    directory.then((target) => saveLogs(cluster, bundle, target)).catch(warning('save the logs')),
+    directory.then((target) => saveRecording(cluster, testName, target)).catch(warning('save a recording')),
+  ]);
+  return [`The cluster after the failure of ${testName}:`, ...parts].join('\n');
+}

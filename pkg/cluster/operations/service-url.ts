@@ -1,0 +1,78 @@
+/** Resolves `[NAMESPACE/]NAME[:PORT]` to a URL on the host, for every kind of cluster. */
+import { isIPv6 } from 'node:net';
+import { errorMessage } from '../../base/errors.ts';
+import { OptionError } from '../../base/option-error.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { hasCode } from '../../client/client-error.ts';
+import { services } from '../../client/resources.ts';
+import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import type { PublishedPort } from '../../cluster-model/contracts/node.ts';
+import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
+import { poll } from '../../host/poll.ts';
+
+export type HostAddress = Pick<PublishedPort, 'host' | 'hostPort'>;
+
+/** Returns undefined while the port is not published. */
+export type FindAddress = (
+  service: Service,
+  port: ServicePort,
+) => HostAddress | undefined | Promise<HostAddress | undefined>;
+
+const publishMsMax = 30_000;
+const pollMs = 20;
+const referencePattern = /^(?:([a-z\d-]+)\/)?([a-z\d-]+)(?::([a-z\d-]+))?$/;
+
+export function portUrl(
+  { port, protocol }: Pick<ServicePort, 'port' | 'protocol'>,
+  { host, hostPort }: HostAddress,
+): string {
+  const tcpScheme = port === 443 ? 'https' : 'http';
+  return `${protocol === 'UDP' ? 'udp' : tcpScheme}://${isIPv6(host) ? `[${host}]` : host}:${hostPort}`;
+}
+
+async function readService(client: Pick<ApiClient, 'get'>, namespace: string, name: string): Promise<Service> {
+  try {
+    return await client.get(services, { namespace, name });
+  } catch (cause) {
+    const fix = hasCode(cause, 'notFound')
+      ? 'create it first, or name it as NAMESPACE/NAME'
+      : 'check that the API server is running';
+    const message = `cannot read the Service ${namespace}/${name}: ${errorMessage(cause)}`;
+    throw new ClusterError('command-failed', message, fix, { cause });
+  }
+}
+
+/** `wantedPort` is a name or a number. Without it, the first port is selected. */
+function selectPort({ metadata, spec }: Service, wantedPort: string | undefined): ServicePort {
+  const title = `the Service ${metadata.namespace}/${metadata.name}`;
+  if (spec.type !== 'LoadBalancer' && spec.type !== 'NodePort') {
+    const fix = 'give it the type NodePort or LoadBalancer, or use "kubectl port-forward"';
+    throw new ClusterError('command-failed', `${title} has the type ${spec.type}, which is not published`, fix);
+  }
+  const ports = (spec.ports ?? []).filter(({ protocol }) => protocol !== 'SCTP');
+  const selected = ports.find(({ name, port }) => [undefined, name, String(port)].includes(wantedPort));
+  if (selected !== undefined) return selected;
+  const fix = ports.length === 0 ? 'add one' : `use port ${ports.map(({ port }) => port).join(' or ')}`;
+  throw new ClusterError('command-failed', `${title} has no TCP or UDP port ${wantedPort ?? 'at all'}`, fix);
+}
+
+/** Waits until the port is published. It does not wait for the Service's pods. */
+export async function serviceUrl(
+  client: Pick<ApiClient, 'get'>,
+  reference: string,
+  findAddress: FindAddress,
+): Promise<string> {
+  const [, namespace = 'default', name, wantedPort] = referencePattern.exec(reference) ?? [];
+  if (name === undefined || typeof reference !== 'string') {
+    throw new OptionError(`specify a Service as [NAMESPACE/]NAME[:PORT], not ${JSON.stringify(reference)}`);
+  }
+  const service = await readService(client, namespace, name);
+  const port = selectPort(service, wantedPort);
+  const address = await poll(() => findAddress(service, port), publishMsMax, pollMs);
+  if (address !== undefined) return portUrl(port, address);
+  throw new ClusterError(
+    'command-failed',
+    `port ${port.port} of the Service ${namespace}/${name} was not published within ${publishMsMax / 1000} s`,
+    'check that the Service has an address and pods',
+  );
+}
