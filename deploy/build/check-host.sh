@@ -16,9 +16,12 @@ is_running() {
   grep -qF "/$cgroup" "/proc/$pid/cgroup" && return
   mapfile -d '' args < "/proc/$pid/cmdline" && [[ ${args[3]:-} = */init-sandbox.sh && ${args[4]:-} -ef $1 ]]
 }
-if is_running "$1/sandbox" 2> /dev/null; then exit 0; fi
+# Until a cluster is migrated, its sandbox may have another name.
+for sandbox in "$1"/*; do
+  if is_running "$sandbox" 2> /dev/null; then exit 0; fi
+done
 
-port=${2:-$(cat "$1/sandbox/host-port" 2> /dev/null || echo 6443)}
+port=${2:-$(cat "$1"/*/host-port 2> /dev/null || echo 6443)}
 if (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null; then
   fail "API port $port is in use by another process, perhaps another cluster" 'choose another port, such as PORT=7443'
 fi

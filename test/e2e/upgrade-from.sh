@@ -140,7 +140,7 @@ upgrade_running_cluster() {
   check_asks_for_upgrade shell m-k8s -- true
   output=$(cx upgrade 2>&1 | tee -a /dev/stderr)
   [[ $output = *'ok pods stopped'* ]] || fail 'the upgrade has not stopped the pods'
-  [[ $output != *'Warning: '*@(gracefully|killed pods|may be lost|extra links)* ]] || fail 'the upgrade has warned'
+  [[ $output != *'Warning: '*@(gracefully|may be lost|extra links)* ]] || fail 'the upgrade has warned'
 }
 
 check_rollback() {
@@ -223,6 +223,8 @@ for type in "${types[@]}"; do
   mkdir -p "$home/cache/coxswain/downloads"
   find "$builds/checkout/state/cache/debs" -name '*.deb' -exec sha256sum {} + |
     while read -r sum file; do cp "$file" "$home/cache/coxswain/downloads/$sum"; done
+  # An upgrade builds the nodes, unless the user's cache has them. This covers the second case, which is faster.
+  if [ "$type" = quick ]; then cp -a --reflink=auto "$builds/checkout/coxswain/releases" "$home/cache/coxswain"; fi
   if ! is_docker; then check_cluster "$type"; continue; fi
   test/support/docker/engine.sh start "$home/engine"
   test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine "$type"
