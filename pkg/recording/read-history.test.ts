@@ -17,10 +17,14 @@ function withCacheFrom(floor: number, transport: Transport): Transport {
     close: () => undefined,
     send: async (request) => {
       const revision = Number(/watch=1&resourceVersion=(\d+)/.exec(request.path)?.[1] ?? floor);
-      return revision < floor ? { status: 200, headers: {}, body: expired(revision) } : transport.send(request);
+      return revision < floor
+        ? { status: 200, header: () => undefined, body: expired(revision) }
+        : transport.send(request);
     },
   };
 }
+
+const namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} });
 
 test('starts where the server can watch, if it can list older revisions', async () => {
   const controlPlane = await startControlPlane({ controllers: [], scheduler: false });
@@ -33,9 +37,9 @@ test('starts where the server can watch, if it can list older revisions', async 
       { token: () => undefined },
       deps,
     );
-    await client.create(namespaces, { metadata: { name: 'before' } });
+    await client.create(namespaces, namespace('before'));
     const floor = await latestRevision(transport, new AbortController().signal);
-    await client.create(namespaces, { metadata: { name: 'after' } });
+    await client.create(namespaces, namespace('after'));
 
     const history = new History();
     await readHistory(withCacheFrom(floor, transport), history, undefined);

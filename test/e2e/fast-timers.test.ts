@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../pkg/host/run-command.ts';
-import { cli } from '../support/temporary-cluster.ts';
+import { cli } from '../support/checkout.ts';
 
 jest.setTimeout(900_000);
 

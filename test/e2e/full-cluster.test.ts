@@ -1,8 +1,8 @@
 /** A user without root fills three nodes with 110 pods each, under the lowest default limits of distributions. */
 import { readFileSync, statSync } from 'node:fs';
 import type { Pod } from '../../pkg/generated/types/core-v1.ts';
-import { UserCluster } from '../support/user-cluster.ts';
-import { OrdinaryUser } from './smoke/ordinary-user.ts';
+import { TestCluster } from '../support/test-cluster.ts';
+import { OrdinaryUser } from '../support/ordinary-user.ts';
 
 jest.setTimeout(1_800_000);
 
@@ -10,7 +10,7 @@ const podCapacity = 3 * 110;
 /** The kernel counts keys and processes for each user ID, so no other test may run as this user at the same time. */
 const user = new OrdinaryUser({ simulatedUid: 4323 });
 /** The kernel's default for open files, and systemd's TasksMax for a user if kernel.pid_max is 32768. */
-const cluster = new UserCluster(['prlimit', '--nofile=1024:4096', '--nproc=10813'], user);
+const cluster = new TestCluster({ user, wrapper: ['prlimit', '--nofile=1024:4096', '--nproc=10813'] });
 /** The kernel also enforces these for each user namespace, so the host's own limits can stay as they are. */
 const limitInotify = 'cd /proc/sys/user && echo 128 > max_inotify_instances && echo 8192 > max_inotify_watches';
 

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { removeTree } from '../../pkg/base/files/file-tree.ts';
 import { mustRun, runCommand } from '../../pkg/host/run-command.ts';
 import { databasePod, postgres, postgresScript, postgresVersion } from '../support/host-databases.ts';
-import { repository } from '../support/temporary-cluster.ts';
+import { repository } from '../support/checkout.ts';
 import { eventually } from './cluster/cluster.ts';
 
 jest.setTimeout(900_000);

@@ -11,7 +11,7 @@ import { until } from '../../pkg/base/testing/until.ts';
 import { allPids, readValue } from '../../pkg/host/proc.ts';
 import { mustRun } from '../../pkg/host/run-command.ts';
 import { blockOf, repository } from '../repository/docs/code-blocks.ts';
-import { cli } from '../support/temporary-cluster.ts';
+import { cli } from '../support/checkout.ts';
 
 const directory = temporaryDirectory('temporary-');
 const clusters = path.join(directory, 'coxswain/clusters');

@@ -39,7 +39,7 @@ export class MeasuredCluster implements Contender {
     this.#program = path.resolve(checkout, 'dist/coxswain/start.cjs');
     this.#command = command;
     this.#isNamed = command !== 'up';
-    const stateDirectory = path.join(this.directory, this.#isNamed ? 'coxswain/clusters/bench' : '.coxswain');
+    const stateDirectory = path.join(this.directory, this.#isNamed ? 'state/coxswain/clusters/bench' : '.coxswain');
     this.kubeconfig = path.join(stateDirectory, 'kubeconfig');
     this.meter = new StartupMeter(stateDirectory);
   }
@@ -47,9 +47,9 @@ export class MeasuredCluster implements Contender {
   get env(): NodeJS.ProcessEnv {
     return {
       ...process.env,
-      XDG_STATE_HOME: this.directory,
+      XDG_STATE_HOME: path.join(this.directory, 'state'),
       XDG_CACHE_HOME: this.#cache,
-      KUBECONFIG: path.join(this.directory, 'config'),
+      KUBECONFIG: path.join(this.directory, 'kubeconfig'),
     };
   }
 

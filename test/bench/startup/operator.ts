@@ -1,7 +1,8 @@
 /** Compares two ways to a cluster in which cert-manager works: a new installation, and a saved cluster. */
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
-import { repository } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
+import { TestCluster } from '../../support/test-cluster.ts';
 import { Cluster } from '../../upstream/ecosystem/cluster.ts';
 import { manifestFiles, substituteImages } from '../../upstream/ecosystem/inputs.ts';
 import { certManager, installCertManager } from '../../upstream/ecosystem/projects/cert-manager.ts';
@@ -48,7 +49,7 @@ async function secondsOf(work: () => Promise<void>): Promise<number> {
 /** Each time ends when cert-manager has issued a new certificate. */
 export async function measureOperator({ chart, images }: OperatorInputs, flags: readonly string[]): Promise<Figures> {
   const measured = new MeasuredCluster('.', 'create', false);
-  const cluster = new Cluster(measured.env, 'bench');
+  const cluster = new Cluster(new TestCluster({ name: 'bench', home: measured.directory }));
   const file = path.join(measured.directory, 'bench.tar');
   try {
     await measured.warmCache();

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
-import { cli } from '../../support/temporary-cluster.ts';
+import { cli } from '../../support/checkout.ts';
 
 jest.setTimeout(900_000);
 

@@ -6,7 +6,7 @@ import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
-import { cli } from '../../support/temporary-cluster.ts';
+import { cli } from '../../support/checkout.ts';
 import { rememberEngine } from './remember-engine.ts';
 import { until } from './until.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { checkResult, mustRun, runCommand } from '../../../pkg/host/run-command.ts';
-import { cli, repository } from '../../support/temporary-cluster.ts';
+import { cli, repository } from '../../support/checkout.ts';
 
 interface DemoClone {
   /** The state directories of the demo's cluster, and of the one from "make fork TO=copy". */

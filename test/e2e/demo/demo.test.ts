@@ -4,7 +4,7 @@ import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { repository } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { writeImageLayout } from '../cluster/load-image.ts';
 import { coxswain, demoCloneAt, useDemoClone } from './demo-clone.ts';

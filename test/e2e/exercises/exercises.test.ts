@@ -6,14 +6,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { UserCluster } from '../../support/user-cluster.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
+import { TestCluster } from '../../support/test-cluster.ts';
 
 jest.setTimeout(900_000);
 
 const seed = Number(process.env['SEED'] ?? 1);
 const controlPlane = 'm-k8s';
 const nodes = [controlPlane, 'w1-k8s'];
-const cluster = new UserCluster();
+const cluster = new TestCluster({ user: new OrdinaryUser() });
 let unfinishedTask: string | undefined;
 
 function shuffledTasks(): readonly string[] {

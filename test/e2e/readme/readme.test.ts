@@ -1,6 +1,6 @@
 // The README's test suite, from the packed archive and with an empty cache.
 import { expectSuiteToPass } from '../smoke/documented-suite.ts';
-import { OrdinaryUser } from '../smoke/ordinary-user.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
 
 // Root stays root, because the simulation of another user needs system packages.
 const user = new OrdinaryUser({ isSimulated: false });

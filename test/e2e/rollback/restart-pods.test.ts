@@ -8,7 +8,7 @@ import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { pods } from '../../../pkg/client/resources.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { connectToKubeconfig } from '../../robustness/rollback/tested-cluster.ts';
-import { cli } from '../../support/temporary-cluster.ts';
+import { cli } from '../../support/checkout.ts';
 
 jest.setTimeout(600_000);
 

@@ -17,7 +17,7 @@ import {
   waitUntilTrue,
 } from '../../robustness/rollback/tested-cluster.ts';
 import { databasePod, postgres, postgresScript } from '../../support/host-databases.ts';
-import { cli } from '../../support/temporary-cluster.ts';
+import { cli } from '../../support/checkout.ts';
 
 jest.setTimeout(900_000);
 

@@ -5,8 +5,8 @@ import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import { rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { cli, repository } from '../../support/temporary-cluster.ts';
-import { OrdinaryUser } from '../smoke/ordinary-user.ts';
+import { cli, repository } from '../../support/checkout.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { provideShopInputs } from '../shop/shop-inputs.ts';
 import { currentUser, ShopProject, vitestDirectory } from '../shop/shop-project.ts';
 

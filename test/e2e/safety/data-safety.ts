@@ -4,8 +4,8 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, symlinkSync, w
 import path from 'node:path';
 import { poll } from '../../../pkg/host/poll.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { UserCluster } from '../../support/user-cluster.ts';
-import { OrdinaryUser } from '../smoke/ordinary-user.ts';
+import { TestCluster } from '../../support/test-cluster.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
 
 export interface SafetyCase {
   readonly isRootless: boolean;
@@ -53,14 +53,14 @@ spec:
 
 /** The cluster "dev", its forks, and a directory of the user's files. */
 class Clusters {
-  readonly user: UserCluster;
+  readonly user: TestCluster;
   readonly files: string;
   readonly #case: SafetyCase;
   readonly #owner: OrdinaryUser;
   constructor(safetyCase: SafetyCase) {
     this.#case = safetyCase;
     this.#owner = new OrdinaryUser({ isSimulated: safetyCase.isRootless });
-    this.user = new UserCluster([], this.#owner);
+    this.user = new TestCluster({ user: this.#owner });
     this.files = path.join(this.user.home, 'files');
   }
 

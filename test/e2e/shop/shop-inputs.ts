@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { repository } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
 
 /** These paths are relative to the checkout. */
 export const shopPaths = {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { repository } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
 import { shopPaths } from './shop-inputs.ts';
 
 /** The user who runs the suite. */

@@ -5,7 +5,7 @@ import { followBuildLoop } from '../../support/build-loop.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { testNodeLayout } from '../cluster/node-layout.ts';
 import { expectSuiteToPass } from './documented-suite.ts';
-import { OrdinaryUser } from './ordinary-user.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { SampleApp } from './sample-app.ts';
 
 const startTimeoutMs = 900_000;

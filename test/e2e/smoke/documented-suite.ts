@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
-import type { OrdinaryUser } from './ordinary-user.ts';
+import type { OrdinaryUser } from '../../support/ordinary-user.ts';
 
 interface Suite {
   readonly document: string;

@@ -1,7 +1,8 @@
 /** Sends the recorded requests to a cluster with real containers, and expects upstream's answers. */
 import path from 'node:path';
 import { describeWith, namespacesDriver, probedFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { UserCluster } from '../../support/user-cluster.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
+import { TestCluster } from '../../support/test-cluster.ts';
 import { groups, prepareCluster, readRecording, runCases } from '../../upstream/streams/answers.ts';
 import type { Cluster } from '../../upstream/streams/cases/case.ts';
 import { python } from '../../upstream/streams/cases/python-client.ts';
@@ -14,11 +15,11 @@ function byName(differences: readonly DifferingAnswers[]): Readonly<Record<strin
 }
 
 describeWith(namespacesDriver)('a cluster answers as Kubernetes 1.34.3 does', () => {
-  let userCluster: UserCluster;
+  let userCluster: TestCluster;
   let cluster: Cluster;
 
   beforeAll(async () => {
-    userCluster = new UserCluster();
+    userCluster = new TestCluster({ user: new OrdinaryUser() });
     await userCluster.create('--quick', '--kubernetes-version=1.34');
     cluster = await prepareCluster(path.join(userCluster.home, 'kubeconfig'));
   }, 600_000);

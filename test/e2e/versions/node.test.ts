@@ -7,9 +7,10 @@ import { until } from '../../../pkg/base/testing/until.ts';
 import { issuedStatus } from '../../../pkg/client/testing/issue-pod-certificate.ts';
 import type { PodCertificateRequest } from '../../../pkg/generated/types/certificates-v1.ts';
 import { createCa, type KeyPair } from '../../../pkg/pki/certificates.ts';
-import { UserCluster } from '../../support/user-cluster.ts';
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
+import { TestCluster } from '../../support/test-cluster.ts';
 
-const cluster = new UserCluster();
+const cluster = new TestCluster({ user: new OrdinaryUser() });
 const polling = { intervalMs: 1000, timeoutMs: 120_000, retriesErrors: true };
 
 const onNode = (script: string, input?: string): Promise<string> =>

@@ -3,7 +3,8 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { repository, withTemporaryCluster } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
+import { withTestCluster } from '../../support/test-cluster.ts';
 
 const outputDirectory = path.join(repository, '.cache/soak');
 /** By default, Events and etcd's history take an hour and ten minutes to level off. */
@@ -15,12 +16,13 @@ const clusterFlags = [
 
 function runFaults(minutes: number, seed: number, port: string | undefined): Promise<readonly string[]> {
   const flags = [...clusterFlags, '--etcd-members=3', ...(port === undefined ? [] : [`--api-port=${port}`])];
-  return withTemporaryCluster('soak', flags, async (cluster) => {
+  return withTestCluster('soak', flags, async (cluster) => {
     // The modules of the cluster tests read this variable when they are loaded.
     process.env['TEST_CLUSTER_DIR'] = cluster.stateDirectory;
     const { Soak } = await import('./run.ts');
     const found = await new Soak({ minutes, seed, outputDirectory }).run();
-    if (found.length > 0) await cluster.tryRun('logs', 'soak', path.join(outputDirectory, 'logs'));
+    if (found.length > 0)
+      await cluster.coxswain(['logs', 'soak', path.join(outputDirectory, 'logs')]).catch(errorMessage);
     return found;
   });
 }

@@ -12,7 +12,9 @@ import {
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { cli, repository, type TemporaryCluster, withTemporaryCluster } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
+import { type TestCluster, withTestCluster } from '../../support/test-cluster.ts';
+import { runOnNode } from './run-on-node.ts';
 import { combineResults, type Results, resultsOf, type SuiteReport } from './results.ts';
 import { type Selection, type SelectionVariables, selectSpecs } from './selections.ts';
 
@@ -85,10 +87,10 @@ function currentCommit(): string {
 }
 
 /** Returns the number of nodes that run the specs' pods. */
-function countWorkers({ env }: TemporaryCluster): number {
-  const args = ['kubectl', 'get', 'nodes', '--selector=!node-role.kubernetes.io/control-plane', '--output=name'];
-  const names = execFileSync(process.execPath, [cli, ...args], { env, encoding: 'utf8' }).match(/\S+/g);
-  return names?.length ?? 1;
+async function countWorkers(cluster: TestCluster): Promise<number> {
+  const selector = '--selector=!node-role.kubernetes.io/control-plane';
+  const names = await cluster.kubectl('get', 'nodes', selector, '--output=name');
+  return names.match(/\S+/g)?.length ?? 1;
 }
 
 /** Ginkgo runs the serial specs last, in one process, after the other processes have finished. */
@@ -124,13 +126,13 @@ function suiteCommand({ e2eTest, parallel }: Settings, selection: Selection, wor
   ];
 }
 
-async function runSuite(cluster: TemporaryCluster, settings: Settings, output: string): Promise<Results> {
-  if (settings.images.length > 0) await cluster.run('load', ...settings.images);
-  const workerCount = countWorkers(cluster);
+async function runSuite(cluster: TestCluster, settings: Settings, output: string): Promise<Results> {
+  if (settings.images.length > 0) await cluster.coxswain(['load', ...settings.images]);
+  const workerCount = await countWorkers(cluster);
   const runs: Results[] = [];
   for (const selection of settings.selections) {
     // The suite runs on a node, because some specs connect to pods and nodes directly.
-    const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings, selection, workerCount));
+    const exitCode = await runOnNode(cluster, 'm-k8s', suiteCommand(settings, selection, workerCount));
     const file = path.join(output, reportFile(selection));
     const [report] = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly SuiteReport[]) : [];
     const results = resultsOf(exitCode, report);
@@ -151,10 +153,11 @@ async function main(): Promise<number> {
   const output = path.join(repository, '.cache/conformance', `${started.replace(/\W|\d+Z$/g, '')}-${commit}`);
   mkdirSync(output, { recursive: true });
   const mounts = [`--mount=${path.dirname(e2eTest)}:/e2e:ro`, `--mount=${output}:/results`];
-  const results = await withTemporaryCluster('conformance', [...mounts, ...clusterFlags], async (cluster) => {
+  const results = await withTestCluster('conformance', [...mounts, ...clusterFlags], async (cluster) => {
     const found = await runSuite(cluster, settings, output);
     writeFileSync(path.join(output, 'summary.json'), `${JSON.stringify({ ...run, ...found }, undefined, 2)}\n`);
-    if (!found.succeeded) await cluster.tryRun('logs', 'conformance', path.join(output, 'logs'));
+    if (!found.succeeded)
+      await cluster.coxswain(['logs', 'conformance', path.join(output, 'logs')]).catch(errorMessage);
     return found;
   });
   const { selected, passed, failed, skipped, interrupted, notRun, errors } = results;

@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { must } from '../../../pkg/base/assert.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { cli, repository } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
+import type { TestCluster } from '../../support/test-cluster.ts';
 
 /** `deploy/fetch-clients.sh` puts upstream's kubectl and Helm here. */
 export const clientDirectory = path.join(repository, '.cache/clients');
@@ -10,37 +10,33 @@ export const clientDirectory = path.join(repository, '.cache/clients');
 /** Long enough for an image pull, or for an emulated CPU. */
 const timeoutSeconds = 900;
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** What a scenario can do with its cluster. Each method returns the command's output, and throws if it fails. */
 export class Cluster {
-  readonly #env: Environment;
-  readonly #name: string;
+  readonly #cluster: TestCluster;
 
-  constructor(env: Environment, name: string) {
-    this.#env = env;
-    this.#name = name;
+  constructor(cluster: TestCluster) {
+    this.#cluster = cluster;
   }
 
   /** Runs a `coxswain` command for this cluster, such as `stop`, or `shell NODE -- COMMAND`. */
   coxswain(...args: readonly string[]): Promise<string> {
-    return mustRun(process.execPath, [cli, ...args], { env: { ...this.#env, COXSWAIN_CLUSTER: this.#name } });
+    return this.#cluster.coxswain(args);
   }
 
   /** Returns another cluster that the scenario has created, for example with `fork`. It is deleted with this one. */
   named(name: string): Cluster {
-    return new Cluster(this.#env, name);
+    return new Cluster(this.#cluster.named(name));
   }
 
   /** Creates a cluster that `named` has returned, with these flags and `CREATE_FLAGS`. */
-  create(...flags: readonly string[]): Promise<string> {
-    const common = this.#env['CREATE_FLAGS']?.match(/\S+/g) ?? [];
-    return this.coxswain('create', this.#name, '--driver=namespaces', ...flags, ...common);
+  create(...flags: readonly string[]): Promise<void> {
+    const common = process.env['CREATE_FLAGS']?.match(/\S+/g) ?? [];
+    return this.#cluster.create(...flags, ...common);
   }
 
   /** Returns a path for a file that is deleted with the cluster. */
   temporaryFile(name: string): string {
-    return path.join(must(this.#env['XDG_STATE_HOME'], 'the cluster has no temporary directory'), name);
+    return path.join(this.#cluster.home, name);
   }
 
   kubectl(...args: readonly string[]): Promise<string> {
@@ -48,8 +44,8 @@ export class Cluster {
   }
 
   helm(...args: readonly string[]): Promise<string> {
-    const flags = [`--kube-context=coxswain-${this.#name}`];
-    return mustRun(path.join(clientDirectory, 'helm'), [...flags, ...args], { env: this.#env });
+    const flags = [`--kube-context=coxswain-${this.#cluster.name}`];
+    return mustRun(path.join(clientDirectory, 'helm'), [...flags, ...args], { env: this.#cluster.variables });
   }
 
   /** Applies manifests that are given as YAML. */
@@ -80,8 +76,12 @@ export class Cluster {
   }
 
   #kubectl(args: readonly string[], input?: string): Promise<string> {
-    const options = { env: this.#env, ...(input !== undefined && { input }) };
-    return mustRun(path.join(clientDirectory, 'kubectl'), [`--context=coxswain-${this.#name}`, ...args], options);
+    const options = { env: this.#cluster.variables, ...(input !== undefined && { input }) };
+    return mustRun(
+      path.join(clientDirectory, 'kubectl'),
+      [`--context=coxswain-${this.#cluster.name}`, ...args],
+      options,
+    );
   }
 }
 

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { repository, withTemporaryCluster } from '../../support/temporary-cluster.ts';
+import { repository } from '../../support/checkout.ts';
+import { withTestCluster } from '../../support/test-cluster.ts';
 import { Cluster, clientDirectory } from './cluster.ts';
 import { manifestFiles, substituteImages } from './inputs.ts';
 import type { Project } from './project.ts';
@@ -33,14 +34,14 @@ async function runProject(project: Project, images: readonly string[], manifests
   const logs = path.join(output, 'logs', project.name);
   rmSync(logs, { recursive: true, force: true });
   const flags = [...(project.createFlags ?? []), ...words('CREATE_FLAGS')];
-  await withTemporaryCluster(project.name, flags, async (temporary) => {
-    const cluster = new Cluster(temporary.env, project.name);
+  await withTestCluster(project.name, flags, async (created) => {
+    const cluster = new Cluster(created);
     try {
-      if (substitutes.length > 0) await temporary.run('load', ...substitutes);
+      if (substitutes.length > 0) await cluster.coxswain('load', ...substitutes);
       await project.scenario(cluster, files);
     } catch (err) {
       mkdirSync(logs, { recursive: true });
-      await temporary.tryRun('logs', project.name, logs);
+      await cluster.coxswain('logs', project.name, logs).catch(errorMessage);
       const state = cluster.kubectl('get', 'pods,events', '--all-namespaces', '--output=wide');
       writeFileSync(path.join(logs, 'pods-and-events.txt'), await state.catch(errorMessage));
       process.stdout.write(`The cluster's logs are in ${logs}.\n`);

@@ -10,7 +10,7 @@ import { OciLayout } from '../../../../pkg/images/oci/oci-layout.ts';
 import { baseLayerFile } from '../../../../pkg/rootfs/component-images.ts';
 import { pathVariable } from '../../../../pkg/rootfs/image-build.ts';
 import { cacheFiles } from '../../../../pkg/cluster-model/state/layout.ts';
-import { repository } from '../../../support/temporary-cluster.ts';
+import { repository } from '../../../support/checkout.ts';
 
 export const upstreamDirectory = path.join(repository, '.cache/bench-upstream');
 const environment = path.join(upstreamDirectory, 'programs');

@@ -19,7 +19,7 @@ import { ImageStore } from '../../../../pkg/images/node-images/image-store.ts';
 import { buildImages } from '../../../../pkg/rootfs/build-images.ts';
 import { completeSpec } from '../../../../pkg/cluster-model/settings/resolve.ts';
 import { binOf, cacheFiles, cacheOf, kubeconfigOf } from '../../../../pkg/cluster-model/state/layout.ts';
-import { repository } from '../../../support/temporary-cluster.ts';
+import { repository } from '../../../support/checkout.ts';
 import type { Contender } from '../contender.ts';
 import { type Meter, type ProgramUsage, StartupMeter } from '../meter.ts';
 import { initConfig, joinConfig, podSubnet, serviceSubnet } from './kubeadm-config.ts';

@@ -7,7 +7,7 @@ import { runCommand } from '../../../../pkg/host/run-command.ts';
 import { sandboxPid } from '../../../../pkg/host/sandbox-process.ts';
 import { sandboxOf } from '../../../../pkg/cluster-model/state/layout.ts';
 import { median } from '../../../support/median.ts';
-import type { UserCluster } from '../../../support/user-cluster.ts';
+import type { TestCluster } from '../../../support/test-cluster.ts';
 
 /** What a cluster costs its host while the user does nothing. */
 export interface IdleUsage {
@@ -25,7 +25,7 @@ const tickMs = 10;
 const userNamespaceOf = (pid: number): string | undefined => attempt(() => readlinkSync(`/proc/${pid}/ns/user`));
 
 /** A rootless cluster has one user namespace, which holds its nodes, their pods and the port forwarder. */
-function processesOf({ stateDirectory }: UserCluster): readonly number[] {
+function processesOf({ stateDirectory }: TestCluster): readonly number[] {
   const namespace = userNamespaceOf(must(sandboxPid(sandboxOf(stateDirectory)), 'the cluster is running'));
   return allPids().filter((pid) => userNamespaceOf(pid) === namespace);
 }
@@ -45,7 +45,7 @@ function memoryMb(pid: number): number {
 }
 
 /** Returns the median of several windows, because the first ones include the end of the last command's work. */
-async function cpuMillicores(cluster: UserCluster): Promise<number> {
+async function cpuMillicores(cluster: TestCluster): Promise<number> {
   const windows: number[] = [];
   while (windows.length < cpuWindows) {
     const beforeMs = sum(processesOf(cluster).map(cpuTimeMs));
@@ -56,7 +56,7 @@ async function cpuMillicores(cluster: UserCluster): Promise<number> {
 }
 
 /** Only root of the cluster's user namespace can read the files of all containers. */
-async function diskMb(cluster: UserCluster): Promise<number> {
+async function diskMb(cluster: TestCluster): Promise<number> {
   const sandbox = must(sandboxPid(sandboxOf(cluster.stateDirectory)), 'the cluster is running');
   const asOwner = process.getuid?.() === 0 ? [] : ['--user', '--preserve-credentials'];
   // du fails if a file disappears meanwhile, but still prints the total.
@@ -72,7 +72,7 @@ async function diskMb(cluster: UserCluster): Promise<number> {
   return megabytes;
 }
 
-export async function idleUsage(cluster: UserCluster): Promise<IdleUsage> {
+export async function idleUsage(cluster: TestCluster): Promise<IdleUsage> {
   const cpu = await cpuMillicores(cluster);
   const pids = processesOf(cluster);
   return {

@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import path from 'node:path';
-import { UserCluster } from '../../../support/user-cluster.ts';
+import { OrdinaryUser } from '../../../support/ordinary-user.ts';
+import { TestCluster } from '../../../support/test-cluster.ts';
 import { growthFailures, type NamedTrend, type Tolerance, trendOf, trendTable } from '../trend.ts';
 import { type IdleUsage, idleUsage } from './idle-usage.ts';
 import { waitForApplication, workOneDay } from './working-day.ts';
@@ -26,10 +27,8 @@ const workShare = 0.75;
 
 /** Uses a cluster as a developer without root does. Returns a line for each measure that keeps growing. */
 export async function runWeek(options: WeekOptions): Promise<readonly string[]> {
-  const cluster = new UserCluster();
+  const cluster = new TestCluster({ user: new OrdinaryUser() });
   const durationMs = options.minutes * 60_000;
-  const interrupt = (): void => void cluster.remove().finally(() => process.exit(130));
-  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
 
   const repeat = async (phase: string, phaseMs: number, act: (round: number) => Promise<void>) => {
     const startMs = performance.now();
@@ -56,7 +55,6 @@ export async function runWeek(options: WeekOptions): Promise<readonly string[]> 
     process.stdout.write(trendTable([...days, ...restarts]));
     return growthFailures([...days, ...restarts]);
   } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
     await cluster.remove();
   }
 }

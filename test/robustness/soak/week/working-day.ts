@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { cacheFiles, cacheOf } from '../../../../pkg/cluster-model/state/layout.ts';
 import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../../pkg/images/testing/sample-images.ts';
-import { repository } from '../../../support/temporary-cluster.ts';
-import type { UserCluster } from '../../../support/user-cluster.ts';
+import { repository } from '../../../support/checkout.ts';
+import type { TestCluster } from '../../../support/test-cluster.ts';
 
 const image = 'docker.io/library/app:dev';
 /** Large enough that the check of the disk notices if old builds stay. */
@@ -78,7 +78,7 @@ function widgets(day: number): string {
 }
 
 /** Loads a changed image under the same tag, and rolls it out. */
-async function rebuild(cluster: UserCluster, build: number): Promise<void> {
+async function rebuild(cluster: TestCluster, build: number): Promise<void> {
   const rootfs = cacheFiles.rootfs.pathIn(cacheOf(path.join(repository, '.coxswain')));
   const base = sampleLayer({ busybox: readFileSync(path.join(rootfs, 'usr/bin/busybox')) });
   const built = sampleImage(String(build), { below: [base], layer: sampleLayer({ app: randomBytes(buildBytes) }) });
@@ -89,12 +89,12 @@ async function rebuild(cluster: UserCluster, build: number): Promise<void> {
   await waitForApplication(cluster);
 }
 
-export async function waitForApplication(cluster: UserCluster): Promise<void> {
+export async function waitForApplication(cluster: TestCluster): Promise<void> {
   await cluster.kubectl('rollout', 'status', 'deployment/app', timeout);
 }
 
 /** Rebuilds the application, and runs a crashing pod, a Job and a CRD. Only the application remains afterwards. */
-export async function workOneDay(cluster: UserCluster, day: number): Promise<void> {
+export async function workOneDay(cluster: TestCluster, day: number): Promise<void> {
   const namespace = `day-${day}`;
   const definition = `crd/widgets.${namespace}.example.com`;
   await cluster.apply(experiments(day));

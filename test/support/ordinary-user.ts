@@ -1,9 +1,9 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { buildEntries } from '../../../pkg/host/rootfs.ts';
-import { checkResult, mustRun, runCommand } from '../../../pkg/host/run-command.ts';
-import { packedArchive } from '../../support/packed-archive.ts';
-import { repository } from '../../support/temporary-cluster.ts';
+import { buildEntries } from '../../pkg/host/rootfs.ts';
+import { checkResult, mustRun, runCommand } from '../../pkg/host/run-command.ts';
+import { packedArchive } from './packed-archive.ts';
+import { repository } from './checkout.ts';
 
 const simulate = path.join(repository, 'test/platforms/hosts/simulate.sh');
 const checkoutCache = path.join(repository, '.coxswain/cache');
@@ -34,23 +34,20 @@ export class OrdinaryUser {
     this.checkout = isSimulated ? path.join(this.home, 'package') : repository;
   }
 
-  /** Returns the command's output. Rejects if it fails. */
-  async run(command: readonly string[], input = ''): Promise<string> {
+  /** Returns the command line that runs a command as this user. */
+  command(command: readonly string[]): readonly [program: string, ...args: string[]] {
     const { home } = this;
     const variables = [`HOME=${home}`, `XDG_STATE_HOME=${home}/state`, `XDG_CACHE_HOME=${home}/cache`];
-    const words = ['env', ...variables, ...networkVariables, ...command];
+    const words = ['env', ...variables, ...networkVariables, ...command] as const;
+    if (!this.#isSimulated) return words;
     // The images are built from downloads, so the user has the host's network. The cluster is offline.
-    const [program = '', ...args] = this.#isSimulated
-      ? [
-          'env',
-          'KEEP_NETWORK=1',
-          `SIMULATED_UID=${this.#simulatedUid}`,
-          simulate,
-          home,
-          'user subordinate-ids',
-          ...words,
-        ]
-      : words;
+    const settings = ['KEEP_NETWORK=1', `SIMULATED_UID=${this.#simulatedUid}`];
+    return ['env', ...settings, simulate, home, 'user subordinate-ids', ...words];
+  }
+
+  /** Returns the command's output. Rejects if it fails. */
+  async run(command: readonly string[], input = ''): Promise<string> {
+    const [program, ...args] = this.command(command);
     return checkResult(command, await runCommand(program, args, { input }));
   }
 
