@@ -9,11 +9,10 @@ export interface MethodCall {
 }
 
 /** It is part of the error with which release 2.4.0 answers a new call. */
-export const unknownCallText = 'the command calls a known method';
 
 export function callMethod(receiver: object, { method, args }: MethodCall): unknown {
   const methods = receiver as Record<string, (...args: unknown[]) => unknown>;
-  return must(methods[method], unknownCallText).apply(receiver, [...args]);
+  return must(methods[method], 'the command calls a known method').apply(receiver, [...args]);
 }
 
 /** Answers one call at a time, with `{ value }` or `{ error }`, until the connection closes. */

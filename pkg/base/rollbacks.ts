@@ -4,7 +4,7 @@
  * It resets such state through this module. A process serves one cluster, so a rollback applies to all of it.
  */
 
-/** Tells a process of a rollback. Release 2.4.0 and upstream's programs ignore this signal. */
+/** Tells a process of a rollback. Upstream's programs ignore this signal. */
 export const rollbackSignal = 'SIGURG';
 
 const listeners = new Set<() => void>();

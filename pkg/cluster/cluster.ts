@@ -415,8 +415,8 @@ export class LocalCluster {
   }
 
   /** Returns to a checkpoint without restarting the nodes, and resolves when what was ready is ready again. */
-  rollback(name: string): Promise<void> {
-    return this.#withCheckpoint('roll back', name);
+  rollback(name: string, { keepsNewImages = false } = {}): Promise<void> {
+    return this.#withCheckpoint(keepsNewImages ? 'roll back and keep new images' : 'roll back', name);
   }
 
   deleteCheckpoint(name: string): Promise<void> {
@@ -426,7 +426,7 @@ export class LocalCluster {
   async #withCheckpoint(action: CheckpointAction, name: string): Promise<void> {
     requireCheckpointName(name);
     await this.locked(async () => {
-      const backend = await this.#openForCopy(action === 'roll back' ? 'rollback' : 'checkpoint');
+      const backend = await this.#openForCopy(action.startsWith('roll back') ? 'rollback' : 'checkpoint');
       await must(backend.checkpoint?.(action, name), 'a back end with this feature has checkpoints');
     });
   }

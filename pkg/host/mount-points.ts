@@ -5,6 +5,9 @@ export interface MountPoint {
   readonly path: string;
   /** The file system, as MAJOR:MINOR. */
   readonly device: string;
+  /** The directory of that file system that is mounted. */
+  readonly root: string;
+  readonly isReadOnly: boolean;
   /** Whether it is unmounted together with the mount that it was copied from. */
   readonly isSlave: boolean;
 }
@@ -20,8 +23,14 @@ export function parseMountPoints(text: string): readonly MountPoint[] {
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => {
-      const [, , device = '', , path = '', , ...tags] = (line.split(' - ')[0] ?? '').split(' ');
-      return { path: decode(path), device, isSlave: tags.some((tag) => tag.startsWith('master:')) };
+      const [, , device = '', root = '', path = '', options = '', ...tags] = (line.split(' - ')[0] ?? '').split(' ');
+      return {
+        path: decode(path),
+        device,
+        root: decode(root),
+        isReadOnly: options.split(',').includes('ro'),
+        isSlave: tags.some((tag) => tag.startsWith('master:')),
+      };
     });
 }
 

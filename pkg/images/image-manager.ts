@@ -14,16 +14,22 @@ import {
   collectReplacedBuilds,
   finishChange,
   hasJournal,
-  holdBlobs,
+  restoreNames,
   storesWithWork,
   type ChangeContext,
 } from './changes/image-change.ts';
 import { NodeSet, type ImageNode } from './changes/node-set.ts';
 import { loadedRow } from './changes/set-loaded-images.ts';
-import { abandonedWorkDirectories, newWorkDirectory, removeWorkDirectory } from './changes/work-directory.ts';
+import {
+  abandonedWorkDirectories,
+  holdBlobs,
+  newWorkDirectory,
+  removeWorkDirectory,
+} from './changes/work-directory.ts';
 import { allImages, clusterBlobStores, userImages, type ImagePlaces } from './store/cluster-images.ts';
 import { namedRow } from './oci/image-archives.ts';
 import type { ImageSource } from './sources/image-source.ts';
+import type { NameRestoration } from './retention/checkpoint-images.ts';
 import type { ImageUser } from './retention/image-users.ts';
 import {
   digestOfName,
@@ -40,7 +46,7 @@ import { hostPlatform } from './oci/oci.ts';
 import { removeUnusedLayers, type RunAsNodeRoot } from './shared-layers/layer-store.ts';
 import type { StagedImage } from './sources/read-images.ts';
 import { readReplacedBuilds } from './retention/replaced-builds.ts';
-import { freedBytes, unusedImages, type PrunedImages } from './retention/unused-images.ts';
+import { freedBytes, unusedImages, withoutCheckpointed, type PrunedImages } from './retention/unused-images.ts';
 import { knownBlobs, type KnownBlobs } from './sources/staging.ts';
 
 /** A cluster's files and running nodes. */
@@ -271,12 +277,20 @@ export class ImageManager {
       return this.#locked(work, async () => {
         const listed = listImages(work.places, await work.nodes.images());
         const unused = unusedImages(listed, await listUsers());
-        const bytes = freedBytes(listed, unused, clusterBlobStores(work.places));
+        const bytes = freedBytes(listed, withoutCheckpointed(unused, work.places), clusterBlobStores(work.places));
         const names = [...new Set(unused.map(({ name }) => name))];
         if (names.length > 0) await changeImages({ ...work, listUsers }, work.directory, names, []);
         return { names, bytes };
       });
     });
+  }
+
+  /** Does the part of a rollback that changes images. */
+  restoreNames(restoration: NameRestoration): Promise<void> {
+    return this.#withWork(
+      () => undefined,
+      (work) => this.#locked(work, () => restoreNames(work, work.directory, restoration)),
+    );
   }
 
   #usersForRemoval(): Promise<readonly ImageUser[]> {

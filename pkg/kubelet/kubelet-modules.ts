@@ -36,6 +36,7 @@ import { cpuSharesMin, memoryBytes, milliCpu, type QuotaRules, type ResourceRule
 import { runningContainers } from './pod/runtime-state.ts';
 import { swapShareBytes } from './pod/swap.ts';
 import { Prober } from './probes/prober.ts';
+import { readCheckpointImageIds } from './contracts/checkpoint-images.ts';
 import { runProbe } from './probes/run-probe.ts';
 import { listensOn } from './probes/serving-ports.ts';
 import { ContainerKiller } from './runtime/container-killer.ts';
@@ -280,6 +281,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     ...deps,
     cache,
     volumeImages: () => volumeImages(records.pods()),
+    checkpointImages: readCheckpointImageIds,
     pullRecords,
     onImagesRemoved: () => agent.imagesChanged(),
     warn: (reason, message) => events.node(nodeName, 'Warning', reason, message),
@@ -352,7 +354,8 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     version,
     events: below.events,
     stopping: stopping.signal,
-    ignoresStopSignal: deps.fastTimers ? (container) => ignoresStopSignal(deps, container) : undefined,
+    ignoresStopSignal: (container) => ignoresStopSignal(deps, container),
+    keepsGracePeriods: !deps.fastTimers,
   });
   const runtime = makeRuntime(deps, below, killer);
   const startRetries = new StartRetries({ ...deps, ...below });

@@ -61,7 +61,7 @@ test('a pod terminates during a hold', async () => {
   await rig.until('it is gone', () => rig.pod('web') === undefined);
 });
 
-test('a cleared pod keeps its sandbox, and has new volumes, new logs and the restart count of its object', async () => {
+test('a cleared pod keeps its sandbox and its emptyDir, and has new logs and the restart count of its object', async () => {
   const trace = path.join(rig.directory, 'pods', uid, 'volumes/kubernetes.io~empty-dir/cache/trace');
   writeFileSync(trace, '');
   await crashWeb();
@@ -72,10 +72,26 @@ test('a cleared pod keeps its sandbox, and has new volumes, new logs and the res
   await finish(rollback().releaseStarts([]));
   await rig.until('it is ready', () => rig.isReady('web'));
   expect(rig.runtime.sandboxConfigs).toHaveLength(1);
-  expect(existsSync(trace)).toBe(false);
+  expect(existsSync(trace)).toBe(true);
   expect(readdirSync(path.join(rig.directory, 'logs', `default_web_${uid}`, 'web'))).toEqual(['1.log']);
   expect(webStatus().restartCount).toBe(1);
   expect(webStatus().lastState).toEqual({});
+});
+
+test('a pod that a failed checkpoint has shut down keeps its status, and starts again whatever its policy', async () => {
+  rig.run('once', { restartPolicy: 'Never' });
+  await rig.until('it is ready', () => rig.isReady('once'));
+  const containerOfOnce = () => rig.pod('once')?.status?.containerStatuses?.[0]?.containerID;
+  const former = containerOfOnce();
+  await finish(rollback().holdStarts());
+  await finish(rollback().shutDownPods([String(rig.pod('once')?.metadata.uid)]));
+  await rig.advanceSeconds(5);
+  expect(rig.runtime.running).toHaveLength(1);
+  expect(rig.events.filter((event) => event.startsWith('Killing'))).toHaveLength(1);
+  expect(rig.isReady('once')).toBe(true);
+  await finish(rollback().end());
+  await rig.until('it runs again', () => rig.isReady('once') && containerOfOnce() !== former);
+  expect(rig.runtime.running).toHaveLength(2);
 });
 
 test('a cleared pod whose sandbox has died gets another', async () => {

@@ -33,8 +33,9 @@ export interface BuildImageOptions {
 }
 
 /**
- * A test cluster with real pods, from `startCluster()` or `CoxswainContainer`. Its snapshots include the data of the
- * default StorageClass's volumes. `restore` and `reset` keep images, and resolve when what was ready is ready again.
+ * A test cluster with real pods, from `startCluster()` or `CoxswainContainer`. A snapshot is a clean shutdown of your
+ * pods, and `restore` and `reset` start them from the saved objects, volumes and images. Both resolve when what was
+ * ready is ready again. `reset` keeps the images that you have loaded under new names.
  */
 export interface WorkloadCluster extends ClusterHandle<ClusterState> {
   snapshot(options?: SnapshotOptions): Promise<ClusterState>;

@@ -82,6 +82,8 @@ export const sandboxFiles = {
   saving: new StoredPath('saving'),
   /** The builds that have lost their tags, but that pods still need. */
   replacedImages: new StoredPath('replaced-images'),
+  /** The image names of the checkpoints, and links to the blobs of the loaded images. */
+  checkpointImages: new StoredPath('checkpoint-images'),
   /** The unpacked image layers to which the nodes have symbolic links. */
   sharedLayers: new StoredPath('layers'),
   /** A containerd root with the built-in images, from which new nodes and the next template are seeded. */

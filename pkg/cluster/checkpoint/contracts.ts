@@ -3,16 +3,22 @@ import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { SnapshotOptions } from '../../cluster-model/contracts/workload-cluster.ts';
+import type { CheckpointImages, ImagesByNode } from '../../images/retention/checkpoint-images.ts';
 
 /** The checkpoint that the commands use unless the user names another. */
 export const defaultCheckpoint = 'default';
 
+/** Exempts a pod, the pods of a namespace, or a volume from checkpoints and rollbacks. */
+export const keepRunningLabel = 'coxswain.io/keep-running';
+
 /** TCP ports by the UID of their pod. */
 export type PodPorts = Readonly<Record<string, readonly number[]>>;
 
-export interface CheckpointSummary extends SnapshotOptions {
-  /** Names the copies of the volumes on each node. Without it, the checkpoint has only objects. */
+export interface CheckpointSummary {
+  /** False treats every pod as if it had the label. */
+  readonly restartPods: boolean;
+  readonly takenAtMs: number;
+  /** Names the copies of the volumes on each node, and the images. Without it, the checkpoint has only objects. */
   readonly volumesId?: string | undefined;
   /** The names of the cluster's nodes, sorted. */
   readonly nodes: readonly string[];
@@ -20,26 +26,41 @@ export interface CheckpointSummary extends SnapshotOptions {
   readonly servedPorts: PodPorts;
 }
 
-/** A PersistentVolume whose directory is where the default StorageClass keeps its volumes. */
+/** A directory that a PersistentVolume names, or that one of the user's pods writes to as a hostPath volume. */
 export interface VolumeDirectory {
-  readonly node: string;
+  /** Undefined if it can be on any node. */
+  readonly nodes?: readonly string[] | undefined;
   readonly path: string;
   /** Set if a provisioner has created the directory for a claim of this cluster. */
   readonly provisionedAtMs?: number | undefined;
   /** The UIDs of the pods that mount it. */
   readonly pods: readonly string[];
+  /** Whether it has the label, so that nothing may change it. */
+  readonly isExcluded?: boolean;
+  /** The name of the PersistentVolume, if a checkpoint without this directory must fail. */
+  readonly requiredBy?: string | undefined;
+}
+
+/** What a checkpoint has to do. Pods are named by their UIDs. */
+export interface CheckpointPlan {
+  readonly volumes: readonly VolumeDirectory[];
+  /** In the order of their shutdown. No group is empty. */
+  readonly podsToShutDown: readonly (readonly string[])[];
+  /** The pods that keep running, and that can write to a volume. */
+  readonly podsToPause: readonly string[];
+  /** The user's pods that have not ended. */
+  readonly activePods: readonly string[];
+  readonly finishedPods: readonly string[];
 }
 
 export interface NodeInspection {
   readonly node: string;
   /** The UIDs of the pods that the kubelet has begun to start and has not removed yet, without static pods. */
   readonly presentPods: readonly string[];
-  /** Those of them that have a running container. */
-  readonly runningPods: readonly string[];
-  /** The UIDs of pods by the IDs of their running containers. Release 2.4.0 does not report them. */
-  readonly runningContainers?: Readonly<Record<string, string | undefined>>;
-  /** Whether the kubelet holds the starts. Upstream's cannot, nor can that of release 2.4.0. */
-  readonly isHeld?: boolean;
+  /** Those of them whose sandboxes are known to be unchanged. */
+  readonly unchangedSandboxes: readonly string[];
+  /** Whether the kubelet holds the starts. Upstream's cannot. */
+  readonly isHeld: boolean;
   /** The directories that differ from the checkpoint, including new and missing ones. */
   readonly changedVolumes: readonly string[];
 }
@@ -50,12 +71,16 @@ export interface PlanSummary {
   /** The UIDs of the pods that must end, including those that will be created again. */
   readonly podsToKill: readonly string[];
   /** The UIDs of the pods that will start again in their sandboxes, and that no earlier plan has named. */
-  readonly podsToClear?: readonly string[];
+  readonly podsToClear: readonly string[];
 }
 
 export interface StartSummary {
-  /** The UIDs of the pods that start again, and that were ready in the checkpoint. */
+  /** The UIDs of the pods that start again. */
+  readonly startingPods: readonly string[];
+  /** Those of them that were ready in the checkpoint. */
   readonly awaitedPods: readonly string[];
+  /** Those of them whose sandboxes the next rollback may keep. */
+  readonly reusablePods: readonly string[];
   /** The user's pods that keep running, as NAMESPACE/NAME. */
   readonly keptPods: readonly string[];
 }
@@ -78,18 +103,24 @@ export interface NodeDelays {
 }
 
 /** The work on one node. The calls to a kubelet that takes no part in rollbacks do nothing. */
-export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying'> {
-  canHoldStarts(): Promise<boolean>;
+export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying' | 'holdStarts'> {
+  /** Resolves with false if the kubelet takes no part. */
+  holdStarts(): Promise<boolean>;
   /** Ends the session, and resumes whatever it has paused or held. An agent calls it when its connection closes. */
   end(): Promise<void>;
   /** Resolves with false if the node runs no kube-controller-manager. */
   stopControllers(): Promise<boolean>;
+  startControllers(): Promise<void>;
   pausePods(uids: readonly string[]): Promise<void>;
-  /** Resumes the paused pods, and starts the stopped controllers. */
-  resume(): Promise<void>;
+  resumePods(): Promise<void>;
   listeningPorts(): Promise<PodPorts>;
-  /** Resolves with the host's directories that it has left out, or in release 2.4.0 with nothing. */
-  copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<readonly string[] | undefined>;
+  listImages(): Promise<ImagesByNode[string]>;
+  /** Notes the state of those of these pods' sandboxes that it sees for the first time. */
+  recordSandboxes(uids: readonly string[]): Promise<void>;
+  /** Returns those of the node's volumes that pods can change, and that a rollback must not. */
+  findForeignVolumes(volumes: readonly VolumeDirectory[]): Promise<readonly VolumeDirectory[]>;
+  /** Copies the volumes and the logs of finished pods, and protects the images from the kubelet. */
+  copyVolumes(volumesId: string, plan: CheckpointPlan, imageIds: readonly string[]): Promise<void>;
   syncVolumes(volumesId: string): Promise<void>;
   removeCopiesExcept(volumesIds: readonly string[]): Promise<void>;
   /** Changes nothing. Rejects if the node lacks its part of the checkpoint. */
@@ -99,26 +130,30 @@ export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying'> {
   waitForRemoval(uids: readonly string[]): Promise<void>;
   /** No process may be using these directories. */
   restoreVolumes(volumesId: string, directories: readonly string[]): Promise<void>;
+  /** Restores the emptyDir volumes and the logs of pods that exist, and that the kubelet is about to start. */
+  restorePodFiles(volumesId: string, uids: readonly string[]): Promise<void>;
   findDelays(expected: NodeExpectations): Promise<NodeDelays>;
 }
 
 /** The work on the API objects, which the first node does. */
 export interface ObjectCalls {
-  /** After `select`, it includes the volumes of the checkpoint. */
-  listVolumes(): Promise<readonly VolumeDirectory[]>;
+  /** Rejects if the data of a PersistentVolume is not in a directory of a node. */
+  planCheckpoint(restartPods: boolean): Promise<CheckpointPlan>;
   /** Reads the objects that `commit` will store. */
   capture(): Promise<void>;
   /** Replaces the checkpoint with this name atomically. It keeps only those ports that a Service leads to. */
-  commit(name: string, summary: CheckpointSummary): Promise<void>;
+  commit(name: string, summary: Omit<CheckpointSummary, 'takenAtMs'>): Promise<void>;
   remove(name: string): Promise<void>;
   listVolumesIds(): Promise<readonly string[]>;
   /** Selects the checkpoint for the remaining calls. Rejects if the cluster cannot return to it. */
   select(name: string, nodes: readonly string[]): Promise<CheckpointSummary>;
+  /** Returns the volumes of the cluster and of the checkpoint. */
+  listVolumes(): Promise<readonly VolumeDirectory[]>;
   plan(inspections: readonly NodeInspection[]): Promise<PlanSummary>;
   /** Writes the changes of the last plan, but leaves out the pods that have to start. */
   applyPlan(): Promise<void>;
-  /** Creates the pods that `applyPlan` has left out. Release 2.4.0 returns no summary. */
-  startPods(): Promise<StartSummary | undefined>;
+  /** Creates the pods that `applyPlan` has left out. */
+  startPods(): Promise<StartSummary>;
   /** Names what was ready in the checkpoint and is not ready now, such as "pod default/web". */
   listNotReady(): Promise<readonly string[]>;
   nodeExpectations(): Promise<NodeExpectations>;
@@ -128,11 +163,12 @@ export interface ObjectCalls {
 /** The agents of one cluster. */
 export interface ClusterAgents {
   readonly objects: ObjectCalls;
+  readonly images: Pick<CheckpointImages, 'save' | 'restore' | 'removeExcept'>;
   /** By the name of the Node object. */
   readonly nodes: ReadonlyMap<string, NodeCalls>;
 }
 
-export type CheckpointAction = 'take' | 'take and keep pods' | 'roll back' | 'delete';
+export type CheckpointAction = 'take' | 'take and keep pods' | 'roll back' | 'roll back and keep new images' | 'delete';
 
 /** The name becomes a file name. */
 export function requireCheckpointName(name: string): void {
@@ -153,7 +189,16 @@ export function cannotRollBack(
 export function cannotRestartPods(node: string): ClusterError {
   return new ClusterError(
     'not-up',
-    `cannot restart the pods of ${node}: its kubelet is stopped, is upstream's, or is older than release 2.5.0`,
-    advice`run ${coxswain('start')} or ${coxswain('upgrade')}, or take a checkpoint that does not restart pods`,
+    `cannot restart the pods of ${node}: its kubelet is stopped, or is upstream's`,
+    advice`run ${coxswain('start')}, or take a checkpoint with --restart-pods=false`,
+  );
+}
+
+/** `reason` completes the sentence "..., because". */
+export function cannotSaveVolume(name: string, reason: string): ClusterError {
+  return new ClusterError(
+    'command-failed',
+    `cannot take a checkpoint of the PersistentVolume ${name}, because ${reason}`,
+    advice`to let its data carry over from test to test, run ${coxswain('kubectl', 'label', 'pv', name, `${keepRunningLabel}=true`)}`,
   );
 }

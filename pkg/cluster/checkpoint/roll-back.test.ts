@@ -35,6 +35,8 @@ let changedVolumes: string[];
 let expectations: NodeExpectations;
 let discovered: string[];
 let notes: string[];
+let unchangedSandboxes: string[];
+let images: { readonly [Name in keyof ClusterAgents['images']]: jest.Mock };
 let node: NodeCalls;
 
 /** `id` is NAMESPACE/NAME or NAME. The UID is the name, unless `fields` has one. Null deletes the object. */
@@ -50,6 +52,13 @@ const setWeb = (fields: JsonObject = {}) => set('pods', 'shop/web', { spec: podS
 const get = async <T>(key: string) => (await store.read()).get(key)?.object as T;
 const writes = () => calls.filter((call) => /^(put|delete) /.test(call));
 
+function setLease(id: string, holderIdentity: string) {
+  const renewTime = new Date(clock.nowMs()).toISOString();
+  set('leases', id, { spec: { holderIdentity, leaseDurationSeconds: 15, renewTime } });
+}
+
+const leaseHolder = async (id: string) => (await get<Lease>(`leases/${id}`)).spec?.holderIdentity;
+
 function note(call: string, values?: readonly string[]) {
   if (values?.length !== 0) calls.push([call, ...(values ?? [])].join(' '));
 }
@@ -61,23 +70,28 @@ function recordingNode(): NodeCalls {
       return true;
     },
     pausePods: async (uids) => note('pause', uids),
-    resume: async () => note('resume'),
+    resumePods: async () => note('resume pods'),
+    startControllers: async () => note('resume'),
+    listImages: async () => [],
+    recordSandboxes: async (uids) => void unchangedSandboxes.push(...uids),
+    findForeignVolumes: async () => [],
+    shutDownPods: async (uids) => note('shut down', uids),
+    restorePodFiles: jest.fn(),
     listeningPorts: async () => ({ web: [80, 9999] }),
-    canHoldStarts: async () => true,
-    holdStarts: async () => note('hold'),
+    async holdStarts() {
+      note('hold');
+      return true;
+    },
     clearPods: async (uids) => note('clear', uids),
     releaseStarts: async (uids) => note(['release', ...uids].join(' ')),
     end: async () => note('end'),
-    async copyVolumes(_, directories) {
-      note(`copy ${directories[0]?.path} on ${directories[0]?.node}`);
-      return [];
-    },
+    copyVolumes: async (_, { volumes: [first] }) => note(`copy ${first?.path} on ${first?.nodes}`),
     syncVolumes: async () => note('sync'),
     removeCopiesExcept: async (ids) => note(`keep ${ids.length} copies`),
     async inspect() {
       const pods = objectsIn<Pod>(await store.read(), 'pods/').filter(({ spec }) => spec.nodeName !== undefined);
       const uids = pods.map(({ metadata }) => String(metadata.uid));
-      return { node: 'node', presentPods: uids, runningPods: uids, isHeld: true, changedVolumes };
+      return { node: 'node', presentPods: uids, unchangedSandboxes, isHeld: true, changedVolumes };
     },
     killPods: async (uids) => note('kill', uids),
     waitForRemoval: async (uids) => note('wait for', uids),
@@ -94,7 +108,11 @@ function recordingNode(): NodeCalls {
 
 function agents(nodeName = 'node'): ClusterAgents {
   const client = { raw: async <T>() => ({ resources: discovered.map((name) => ({ name })) }) as T };
-  return { objects: new ObjectSession({ store, checkpoints, client, clock }), nodes: new Map([[nodeName, node]]) };
+  return {
+    objects: new ObjectSession({ store, checkpoints, client, clock }),
+    images,
+    nodes: new Map([[nodeName, node]]),
+  };
 }
 
 const take = (restartPods = false) =>
@@ -143,6 +161,8 @@ beforeEach(async () => {
   changedVolumes = [];
   discovered = [];
   notes = [];
+  unchangedSandboxes = [];
+  images = { save: jest.fn(), restore: jest.fn(), removeExcept: jest.fn() };
   node = recordingNode();
   const write = store.write.bind(store);
   store.write = (changes) => {
@@ -152,7 +172,11 @@ beforeEach(async () => {
   set('namespaces', 'shop');
   const status = { conditions: ready, capacity: { cpu: '2' }, allocatable: { cpu: '2' } };
   set('minions', 'node', { metadata: { managedFields: [] }, spec: {}, status });
-  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ values: ['node'] }] }] } };
+  const nodeAffinity = {
+    required: {
+      nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['node'] }] }],
+    },
+  };
   const claimRef = { namespace: 'shop', name: 'data' };
   set('persistentvolumes', 'pvc-1', { spec: { local: { path: volumePath }, claimRef, nodeAffinity } });
   set('configmaps', 'shop/config', { data: { color: 'blue' } });
@@ -161,17 +185,17 @@ beforeEach(async () => {
   await checkpoint();
 });
 
-describe('a checkpoint', () => {
+describe('a checkpoint that keeps pods running', () => {
   test('copies the volumes while their pods are paused, and replaces its namesake', async () => {
     await take();
-    expect(calls).toEqual(['pause web', `copy ${volumePath} on node`, 'resume', 'sync', 'keep 1 copies']);
+    expect(calls).toEqual(['pause web', `copy ${volumePath} on node`, 'resume pods', 'sync', 'keep 1 copies', 'end']);
   });
 
   test('that fails frees its space before it resumes the pods, and keeps the earlier one', async () => {
     const ids = await checkpoints.listVolumesIds();
     node.copyVolumes = () => Promise.reject(new Error('the disk is full'));
     await expect(take()).rejects.toThrow('the disk is full');
-    expect(calls).toEqual(['pause web', 'keep 1 copies', 'resume', 'keep 1 copies']);
+    expect(calls).toEqual(['pause web', 'keep 1 copies', 'resume pods', 'keep 1 copies', 'end']);
     expect(await checkpoints.listVolumesIds()).toEqual(ids);
   });
 
@@ -221,7 +245,7 @@ describe('objects', () => {
     expect(writes()).toEqual(Array(4).fill('delete secrets/shop/new'));
   });
 
-  test('of running components are left alone, and Events are only deleted', async () => {
+  test('of running components are left alone, and expired Events return', async () => {
     set('clusterrolebindings', 'system:controller:job-controller');
     set('events', 'shop/expired');
     await checkpoint();
@@ -232,7 +256,11 @@ describe('objects', () => {
     set('masterleases', '10.0.0.9');
     set('pods', 'kube-system/etcd', { metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } }, spec: {} });
     await runRollback();
-    expect(writes()).toEqual(['delete events/shop/new', 'delete serviceaccounts/kube-system/new']);
+    expect(writes()).toEqual([
+      'delete events/shop/new',
+      'delete serviceaccounts/kube-system/new',
+      'put events/shop/expired',
+    ]);
   });
 
   test('of nodes lose the changes of a test, and keep the status from the kubelet', async () => {
@@ -247,18 +275,41 @@ describe('objects', () => {
   });
 
   test.each([
-    { saved: 'web_1', live: 'web_2', restarts: false, expected: { holderIdentity: 'web_2', renewTime: 'now' } },
-    { saved: 'node_1', live: 'node_2', restarts: true, expected: { holderIdentity: 'node_2', renewTime: 'now' } },
-    { saved: 'web_1', live: 'web_1', restarts: true, expected: { holderIdentity: '', renewTime: 'then' } },
-    { saved: 'laptop', live: 'laptop', restarts: false, expected: { holderIdentity: 'laptop', renewTime: 'now' } },
-    { saved: 'laptop', live: 'test', restarts: false, expected: { holderIdentity: 'laptop', renewTime: 'then' } },
-  ])('of a Lease that went from $saved to $live become $expected', async ({ saved, live, restarts, expected }) => {
-    set('leases', 'shop/leader', { spec: { holderIdentity: saved, renewTime: 'then' } });
+    { saved: 'web_1', live: 'web_2', restarts: false, holder: 'web_2' },
+    { saved: 'node_1', live: 'node_2', restarts: true, holder: 'node_2' },
+    { saved: 'web_1', live: 'web_1', restarts: true, holder: '' },
+    { saved: 'laptop', live: 'laptop', restarts: true, holder: 'laptop' },
+    { saved: 'laptop', live: 'test', restarts: false, holder: '' },
+  ])(
+    'of a Lease that went from $saved to $live get the holder "$holder"',
+    async ({ saved, live, restarts, holder }) => {
+      setLease('shop/leader', saved);
+      await checkpoint();
+      await clock.advanceAsync(60_000);
+      setLease('shop/leader', live);
+      if (restarts) set('pods', 'shop/web', null);
+      await runRollback();
+      expect(await leaseHolder('shop/leader')).toBe(holder);
+    },
+  );
+
+  test.each(['former-pod_1', '0b5ec1de'])('of a Lease that %s no longer renews have no holder', async (holder) => {
+    setLease('shop/leader', holder);
     await checkpoint();
-    set('leases', 'shop/leader', { spec: { holderIdentity: live, renewTime: 'now' } });
-    if (restarts) set('pods', 'shop/web', null);
     await runRollback();
-    expect((await get<Lease>('leases/shop/leader')).spec).toEqual(expected);
+    expect(await leaseHolder('shop/leader')).toBe('');
+  });
+
+  test("of a Lease lose a holder that has its node's name only through hostNetwork", async () => {
+    set('namespaces', 'kube-system');
+    setWeb({ spec: { ...podSpec, hostNetwork: true } });
+    setLease('shop/leader', 'node_1');
+    setLease('kube-system/kube-scheduler', 'node_2');
+    await checkpoint();
+    set('pods', 'shop/web', null);
+    await runRollback();
+    expect(await leaseHolder('shop/leader')).toBe('');
+    expect(await leaseHolder('kube-system/kube-scheduler')).toBe('node_2');
   });
 
   test('leave the history after twenty rollbacks', async () => {
@@ -272,7 +323,7 @@ describe('objects', () => {
   });
 });
 
-describe('a pod', () => {
+describe('a pod that is to keep running', () => {
   test('whose volume has changed is gone before the volume is restored, and starts afterwards', async () => {
     changedVolumes = [volumePath];
     await runRollback();
@@ -296,7 +347,6 @@ describe('a pod', () => {
     ['has another spec', { spec: { ...podSpec, activeDeadlineSeconds: 5 } }],
     ['has failed', { status: { ...running, phase: 'Failed' } }],
     ['is no longer ready', { status: { ...running, conditions: [] } }],
-    ['has a later container', { status: { ...running, containerStatuses: [{ ...container, containerID: 'later' }] } }],
   ])('that %s starts again', async (_, fields) => {
     setWeb(fields);
     expect(await runRollback()).toBe('waiting for pod shop/web (ContainerCreating)');
@@ -307,18 +357,11 @@ describe('a pod', () => {
     expect(status).toMatchObject({ phase: 'Pending', conditions: [], containerStatuses: [{ restartCount: 1 }] });
   });
 
-  test('is killed if it is starting without an object, and starts again if it has no containers', async () => {
-    const inspection = { node: 'node', presentPods: ['deleted'], runningPods: [], changedVolumes };
+  test('is killed if it is starting without an object', async () => {
+    const inspection = { node: 'node', presentPods: ['deleted'], unchangedSandboxes, isHeld: true, changedVolumes };
     jest.spyOn(node, 'inspect').mockResolvedValueOnce(inspection);
     await runRollback();
-    expect(calls).toContain('kill web deleted');
-  });
-
-  test('starts again if the node has a container that its status does not show yet', async () => {
-    const inspection = { node: 'node', presentPods: ['web'], runningPods: ['web'], changedVolumes };
-    jest.spyOn(node, 'inspect').mockResolvedValueOnce({ ...inspection, runningContainers: { later: 'web' } });
-    await runRollback();
-    expect(calls).toContain('kill web');
+    expect(calls).toContain('kill deleted');
   });
 
   test('that mounts a part of a changed volume as a hostPath starts again', async () => {
@@ -366,9 +409,10 @@ describe('a checkpoint that restarts pods', () => {
   async function restartingCheckpoint() {
     await checkpoint();
     await checkpoints.save('clean', { ...(await checkpoints.load('clean')), restartPods: true });
+    unchangedSandboxes = ['web', 'operator'];
   }
 
-  test('ends with a restart, and waits for it', async () => {
+  async function takeAndRestart() {
     const taken = take(true);
     await new Promise(setImmediate);
     await clock.advanceAsync(500);
@@ -376,12 +420,67 @@ describe('a checkpoint that restarts pods', () => {
     setWeb();
     await clock.advanceAsync(500);
     await taken;
+  }
+
+  test('shuts them down before it copies, and ends with a rollback', async () => {
+    await takeAndRestart();
+    expect(calls.slice(0, 4)).toEqual(['stop controllers', 'hold', 'shut down web', `copy ${volumePath} on node`]);
+    expect(calls).toContain('clear web');
+    expect(node.restorePodFiles).toHaveBeenCalledWith(expect.any(String), ['web']);
+    expect(images.restore).toHaveBeenCalledWith(images.save.mock.lastCall[0], { node: [] }, { keepsNewImages: false });
+  });
+
+  test('has what a pod writes while it shuts down', async () => {
+    node.shutDownPods = async () => set('configmaps', 'shop/last-words');
+    await takeAndRestart();
+    expect(await get('configmaps/shop/last-words')).toBeDefined();
+  });
+
+  test('does not stop the controllers if the user has no pods', async () => {
+    set('pods', 'shop/web', null);
+    await take(true);
+    expect(calls).not.toContain('stop controllers');
   });
 
   test('is not taken if a kubelet cannot do that', async () => {
-    node.canHoldStarts = async () => false;
+    node.holdStarts = async () => false;
     await expect(take(true)).rejects.toThrow('cannot restart the pods of node');
-    expect(calls).toEqual([]);
+    expect(calls).toEqual(['stop controllers', 'end']);
+  });
+
+  describe.each<[string, JsonObject]>([
+    ['the CSI driver disks has its data', { csi: { driver: 'disks' } }],
+    ['its data is not on a node', { nfs: { server: 'files', path: '/' } }],
+    ['/src is not a data directory on the own disk of node', { hostPath: { path: '/src/' } }],
+  ])('with a volume for which "%s"', (reason, source) => {
+    const spec = { ...source, claimRef: { namespace: 'shop', name: 'data' } };
+
+    beforeEach(() => {
+      node.findForeignVolumes = async (directories) => directories;
+      set('persistentvolumes', 'pvc-1', { spec });
+    });
+
+    test('fails before it stops anything, and names the label', async () => {
+      await expect(take(true)).rejects.toMatchObject({
+        message: expect.stringContaining(reason),
+        fix: expect.stringContaining('kubectl label pv pvc-1 coxswain.io/keep-running=true'),
+      });
+      expect(calls).toEqual(['end']);
+    });
+
+    test.each([
+      ['the volume', () => set('persistentvolumes', 'pvc-1', { spec, ...keep('true') })],
+      ['its claim', () => set('persistentvolumeclaims', 'shop/data', keep('true'))],
+    ])('succeeds if %s has the label', async (_, label) => {
+      label();
+      await takeAndRestart();
+    });
+
+    test('succeeds if all of its pods keep running', async () => {
+      setWeb(keep('true'));
+      await take(true);
+      expect(calls).toContain('sync');
+    });
   });
 
   test('keeps the object and the address of a pod, and restores its restart count', async () => {
@@ -437,8 +536,19 @@ describe('a checkpoint that restarts pods', () => {
     expect(calls.filter((call) => /^(kill|wait)/.test(call))).toEqual(['kill new', 'wait for new', 'kill web']);
   });
 
-  test('gives a new sandbox to a pod that configures its network', async () => {
-    setWeb({ spec: { ...podSpec, initContainers: [{ securityContext: { capabilities: { add: ['NET_ADMIN'] } } }] } });
+  test('gives a new sandbox to a pod whose own is not known to be unchanged', async () => {
+    await restartingCheckpoint();
+    unchangedSandboxes = [];
+    await runRollback();
+    expect(writes()).toContain('delete pods/shop/web');
+  });
+
+  test.each<JsonObject>([
+    { capabilities: { add: ['NET_ADMIN'] } },
+    { capabilities: { add: ['SYS_ADMIN'] } },
+    { privileged: true },
+  ])('gives a new sandbox to a pod with %j', async (securityContext) => {
+    setWeb({ spec: { ...podSpec, initContainers: [{ securityContext }] } });
     await restartingCheckpoint();
     await runRollback();
     expect(writes()).toContain('delete pods/shop/web');

@@ -1,8 +1,8 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { WorkloadsNotReadyError } from '../readiness/wait-for-pods.ts';
-import { cannotRollBack, type CheckpointSummary, type ClusterAgents } from './contracts.ts';
-import { onAllNodes } from './on-all-nodes.ts';
+import { cannotRollBack, type CheckpointSummary, type ClusterAgents, type StartSummary } from './contracts.ts';
+import { listImagesByNode, onAllNodes } from './on-all-nodes.ts';
 
 /** An operator that keeps writing, such as a heartbeat in a status, must not keep a rollback from ending. */
 const passesMax = 4;
@@ -20,6 +20,8 @@ export interface RollbackOptions {
   readonly progress: (detail: string) => void;
   /** Prints a line for the user. */
   readonly note: (text: string) => void;
+  /** Keeps the images that were loaded under new names. The library's `reset` returns to a state that precedes them. */
+  readonly keepsNewImages?: boolean;
 }
 
 /** Removes all differences from the checkpoint that it finds. Returns false if there were none but Events. */
@@ -27,7 +29,7 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
   const { objects } = agents;
   const volumes = await objects.listVolumes();
   const inspections = await onAllNodes(agents, (node) => node.inspect(checkpoint, volumes));
-  const { hasChanges, podsToKill, podsToClear = [] } = await objects.plan(inspections);
+  const { hasChanges, podsToKill, podsToClear } = await objects.plan(inspections);
   const endingPods = [...podsToKill, ...podsToClear];
   // The kubelet would run preStop hooks and wait for grace periods, so the processes end before it learns anything.
   await onAllNodes(agents, (node) => node.killPods(endingPods));
@@ -45,12 +47,11 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
   return true;
 }
 
-/** Returns the names of the user's pods that keep running. */
 async function restoreState(
   agents: ClusterAgents,
   checkpoint: CheckpointSummary,
-  clock: Clock,
-): Promise<readonly string[]> {
+  { clock, keepsNewImages = false }: RollbackOptions,
+): Promise<StartSummary> {
   const stopped = await onAllNodes(agents, (node) => node.stopControllers());
   if (!stopped.includes(true)) {
     throw cannotRollBack(
@@ -62,10 +63,15 @@ async function restoreState(
   for (let pass = 1; pass <= passesMax; pass++) {
     if (!(await runPass(agents, checkpoint, clock))) break;
   }
-  const { awaitedPods = [], keptPods = [] } = (await agents.objects.startPods()) ?? {};
-  await onAllNodes(agents, (node) => node.releaseStarts(awaitedPods));
-  await onAllNodes(agents, (node) => node.resume());
-  return keptPods;
+  const { volumesId } = checkpoint;
+  if (volumesId !== undefined)
+    await agents.images.restore(volumesId, await listImagesByNode(agents), { keepsNewImages });
+  const summary = await agents.objects.startPods();
+  if (volumesId !== undefined)
+    await onAllNodes(agents, (node) => node.restorePodFiles(volumesId, summary.startingPods));
+  await onAllNodes(agents, (node) => node.releaseStarts(summary.awaitedPods));
+  await onAllNodes(agents, (node) => node.startControllers());
+  return summary;
 }
 
 interface Pending {
@@ -108,9 +114,10 @@ export async function rollBack(agents: ClusterAgents, name: string, options: Rol
   const checkpoint = await agents.objects.select(name, [...agents.nodes.keys()].sort());
   options.progress('restoring objects and volumes');
   try {
-    const keptPods = await restoreState(agents, checkpoint, options.clock);
+    const { keptPods, reusablePods } = await restoreState(agents, checkpoint, options);
     if (keptPods.length > 0) options.note(`These pods keep running, with their memory: ${keptPods.join(', ')}`);
     await waitUntilReady(agents, options);
+    await onAllNodes(agents, (node) => node.recordSandboxes(reusablePods));
   } finally {
     await onAllNodes(agents, (node) => node.end());
   }

@@ -92,7 +92,7 @@ class ClusterOperations {
     return this.#runInOrder(async (cluster) => {
       if (typeof state?.name !== 'string') throw new TypeError('restore() needs the result of "await snapshot()"');
       await this.#noted.beforeLoss(false);
-      await cluster.rollback(state.name);
+      await cluster.rollback(state.name, { keepsNewImages: state.name === this.#initial });
     });
   }
 

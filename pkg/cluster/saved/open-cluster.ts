@@ -142,6 +142,7 @@ export async function resetDisks(
     await rename(fresh, nodes);
     await sandboxFiles.nodeList.write(root, manifest.nodes);
   }
+  await removePath(sandboxFiles.checkpointImages.pathIn(root));
   // Each node has thousands of image files, so they are deleted in the background.
   removeInBackground(former);
   return manifest !== undefined;

@@ -1,10 +1,10 @@
 /** Changes what some image names mean, in the cluster's registry and on all of its nodes, or in none of them. */
 import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { mkdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
-import { blobsOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
+import type { BlobStores, StoredImage } from '../oci/blob-stores.ts';
 import {
   allImages,
   clusterBlobStores,
@@ -15,6 +15,7 @@ import {
   userImages,
   type ImagePlaces,
 } from '../store/cluster-images.ts';
+import type { NameRestoration } from '../retention/checkpoint-images.ts';
 import type { ImageUser } from '../retention/image-users.ts';
 import { digestName, digestOfName, imageName, topDigest, type LayoutImage } from '../oci/layout-index.ts';
 import type { NodeImage } from '../node-images/node-runtime.ts';
@@ -28,7 +29,7 @@ import {
 } from '../retention/replaced-builds.ts';
 import type { NodeName, NodeSet } from './node-set.ts';
 import { removeUnusedFiles, setLoadedImages } from './set-loaded-images.ts';
-import { journalName } from './work-directory.ts';
+import { holdBlobs, journalName } from './work-directory.ts';
 
 /** What a cluster has under some names. */
 interface NamesState {
@@ -36,7 +37,7 @@ interface NamesState {
   readonly loaded: readonly LayoutImage[];
   /** All names of the cluster's snapshot that no longer count. */
   readonly dropped: readonly string[];
-  /** What the nodes had before a change. Only the reversal of that change has it as its goal. */
+  /** What the nodes had before a change or at a checkpoint. Only a reversal or a rollback has it as its goal. */
   readonly onNodes?: readonly NodeName[];
 }
 
@@ -138,12 +139,6 @@ async function writeJournal(work: string, journal: Journal): Promise<void> {
   await replaceFile(path.join(work, journalName), JSON.stringify(journal));
 }
 
-/** Links the blobs of an image into a work directory, where no other command removes them. */
-export async function holdBlobs(work: string, image: StoredImage, stores: BlobStores): Promise<void> {
-  const layout = new OciLayout(work);
-  for (const blob of blobsOfImage(image)) await layout.linkBlob(stores.require(blob, image.name), blob.digest);
-}
-
 /** Returns the change that takes back a journal, even if only a part of it was applied. */
 function reversed({ names, before, after }: Journal, stores: BlobStores): Journal {
   const replaced = after.loaded.map((row) => ({
@@ -162,6 +157,7 @@ export async function changeImages(
   work: string,
   names: readonly string[],
   rows: readonly LayoutImage[],
+  checkpoint?: Omit<NamesState, 'loaded'>,
 ): Promise<ReadonlyMap<string, readonly NodeImage[]>> {
   const { places, nodes } = context;
   const stores = storesWithWork(places, work);
@@ -183,7 +179,7 @@ export async function changeImages(
   const journal: Journal = {
     names,
     before,
-    after: { loaded: rows, dropped: [...dropped, ...savedNamesToDrop(places.saved, names)] },
+    after: { loaded: rows, dropped: [...dropped, ...savedNamesToDrop(places.saved, names)], ...checkpoint },
     replaced: buildsUnderNames([...onNodes.values()].flat(), names).filter((build) => !isCurrent(build)),
   };
   await writeJournal(work, journal);
@@ -200,6 +196,27 @@ export async function changeImages(
   }
   await rm(path.join(work, journalName));
   return onNodes;
+}
+
+/** The caller holds the layout's lock. */
+export async function restoreNames(
+  context: ChangeContext,
+  work: string,
+  { names, saved, blobs }: NameRestoration,
+): Promise<void> {
+  const stores = clusterBlobStores(context.places, blobs);
+  const rows = saved.loaded.filter((row) => names.includes(imageName(row)));
+  const images = rows.flatMap((row) => stores.image(row) ?? []);
+  await mkdir(new OciLayout(work).blobs, { recursive: true });
+  for (const image of images) await holdBlobs(work, image, stores);
+  const tagsOnNodes = Object.entries(saved.onNodes).flatMap(([hostname, nodeImages]) =>
+    nodeImages.flatMap(({ id, tags }) => tags.map((name) => ({ hostname, name, id }))),
+  );
+  // A row also knows the manifest, of which an ID can have several.
+  const hasRow = ({ name, id }: NodeName): boolean =>
+    images.some((image) => image.name === name && image.config.digest === id);
+  const onNodes = tagsOnNodes.filter((tag) => names.includes(tag.name) && !hasRow(tag));
+  await changeImages(context, work, names, rows, { dropped: saved.dropped, onNodes });
 }
 
 export function hasJournal(work: string): boolean {

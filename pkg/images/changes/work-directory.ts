@@ -9,6 +9,8 @@ import path from 'node:path';
 import { listDirectory } from '../../host/proc.ts';
 import { isProcessAlive, processName } from '../../cluster-model/state/cluster-lock.ts';
 import { imageChangePrefix } from '../../cluster-model/state/layout.ts';
+import { blobsOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
+import { OciLayout } from '../oci/oci-layout.ts';
 
 export const journalName = 'change.json';
 
@@ -33,4 +35,10 @@ export function abandonedWorkDirectories(parent: string, prefix = imageChangePre
 export async function removeWorkDirectory(directory: string): Promise<void> {
   await rm(path.join(directory, journalName), { force: true });
   await rm(directory, { recursive: true, force: true });
+}
+
+/** Links the blobs of an image into a directory, where no other command removes them. */
+export async function holdBlobs(directory: string, image: StoredImage, stores: BlobStores): Promise<void> {
+  const layout = new OciLayout(directory);
+  for (const blob of blobsOfImage(image)) await layout.linkBlob(stores.require(blob, image.name), blob.digest);
 }

@@ -11,6 +11,7 @@ import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import type { BlobStores } from '../oci/blob-stores.ts';
 import { replacedLayouts, userImages, type ImagePlaces } from '../store/cluster-images.ts';
+import { listCheckpointUsers } from './checkpoint-images.ts';
 import type { ImageUser } from './image-users.ts';
 import { digestOfName, imageName, isImageId, nameAnnotation, replacedAnnotation } from '../oci/layout-index.ts';
 import type { NodeImage, NodeRuntime } from '../node-images/node-runtime.ts';
@@ -110,7 +111,7 @@ async function collectOnNode(
   return needed;
 }
 
-/** Removes the builds that no pod needs from `nodes`, which must be all nodes of the cluster. Returns the others. */
+/** Removes the builds that no pod or checkpoint needs from `nodes`, which must be all nodes. Returns the others. */
 export async function collectBuilds(
   places: ImagePlaces,
   builds: readonly ReplacedBuild[],
@@ -118,7 +119,8 @@ export async function collectBuilds(
   users: readonly ImageUser[],
 ): Promise<readonly ReplacedBuild[]> {
   const userNames = new Set(userImages(places).map(imageName));
-  const neededByNode = await Promise.all(nodes.map((node) => collectOnNode(node, builds, userNames, users)));
+  const allUsers = [...users, ...listCheckpointUsers(places)];
+  const neededByNode = await Promise.all(nodes.map((node) => collectOnNode(node, builds, userNames, allUsers)));
   const needed = new Set(neededByNode.flat());
   for (const build of builds) {
     if (!needed.has(build)) await forgetReplacedBuild(places.replaced, build);

@@ -6,6 +6,7 @@ import { digestName, fullImageName, isImageId } from '../oci/layout-index.ts';
 import { formatBytes } from '../oci/oci.ts';
 import { isComponentImage } from '../store/built-in-images.ts';
 import { clusterBlobStores, loadedImages, type ImagePlaces } from '../store/cluster-images.ts';
+import { listCheckpointUsers } from './checkpoint-images.ts';
 import type { ImageUser } from './image-users.ts';
 
 export interface PrunedImages {
@@ -38,6 +39,12 @@ export function unusedImages(images: readonly ListedImage[], users: readonly Ima
   return images.filter(({ name }) => !neededNames.has(name));
 }
 
+/** A prune can remove the name of an image that a checkpoint has. Its data stays, so that a rollback can return it. */
+export function withoutCheckpointed(images: readonly ListedImage[], places: ImagePlaces): readonly ListedImage[] {
+  const references = new Set(listCheckpointUsers(places).map(({ image }) => image));
+  return images.filter(({ id }) => !references.has(id));
+}
+
 /** Returns the size of the blobs that only `removed` have. Those of a restored image stay for `coxswain reset`. */
 export function freedBytes(
   images: readonly ListedImage[],
@@ -68,7 +75,7 @@ export async function pruneAdvice(
   }
   const images = listImages(places, new Map());
   const adviceFor = (users: readonly ImageUser[]): Advice | undefined => {
-    const unused = unusedImages(images, users);
+    const unused = withoutCheckpointed(unusedImages(images, users), places);
     const bytes = freedBytes(images, unused, clusterBlobStores(places));
     if (unused.length < adviceImagesMin || bytes < adviceBytesMin) {
       return undefined;

@@ -25,6 +25,8 @@ export interface ImagePlaces {
   readonly saved: string;
   /** Has a directory for each build that has lost its tag, but that a pod still needs. */
   readonly replaced: string;
+  /** Has a directory for the images of each checkpoint. */
+  readonly checkpoints: string;
   /** Has the nodes' disks. */
   readonly nodes: string;
 }
@@ -38,6 +40,7 @@ export function imagePlaces(stateDirectory: string): ImagePlaces {
     layout: layoutOf(stateDirectory),
     saved: path.join(sandboxFiles.saved.pathIn(root), 'images'),
     replaced: sandboxFiles.replacedImages.pathIn(root),
+    checkpoints: sandboxFiles.checkpointImages.pathIn(root),
     nodes: sandboxFiles.nodes.pathIn(root),
   };
 }

@@ -13,10 +13,12 @@ export interface KubeletCalls {
    */
   holdStarts(): Promise<void>;
   /**
-   * Removes the containers, logs and volumes of these pods, but not their sandboxes. They start again at the end of the
-   * hold, from the status that their objects have then.
+   * Removes the containers, logs and volumes of these pods, but not their sandboxes or their emptyDir volumes on disk.
+   * They start again at the end of the hold, from the status that their objects have then.
    */
   clearPods(uids: readonly string[]): Promise<void>;
+  /** Like `clearPods`, but first runs the preStop hooks, and waits for each container that handles its stop signal. */
+  shutDownPods(uids: readonly string[]): Promise<void>;
   /** Ends the hold. Until the connection closes, the containers of `retriedPods` can exit without leaving a trace. */
   releaseStarts(retriedPods: readonly string[]): Promise<void>;
   /** Whether a container that has exited since the release may be about to do so again. */

@@ -13,7 +13,11 @@ interface Rig {
  * Three unused images on a disk where one must be removed. `foreign` is used by a container that the kubelet does not
  * manage.
  */
-async function rig(imageMaximumGcAgeMs: number, disk = { availableBytes: 1.4e9, capacityBytes: 10e9 }): Promise<Rig> {
+async function rig(
+  imageMaximumGcAgeMs: number,
+  disk = { availableBytes: 1.4e9, capacityBytes: 10e9 },
+  saved: string[] = [],
+): Promise<Rig> {
   const removed: string[] = [];
   const warnings: string[] = [];
   const images = ['foreign', 'old', 'recent'].map((id) => ({
@@ -41,6 +45,7 @@ async function rig(imageMaximumGcAgeMs: number, disk = { availableBytes: 1.4e9, 
     logger: silentLogger,
     cache: { images: () => [] },
     volumeImages: () => [],
+    checkpointImages: async () => saved,
     onImagesRemoved: () => undefined,
     warn: (reason: string, message: string) => warnings.push(`${reason}: ${message}`),
   } as unknown as ImageCollectorDeps);
@@ -58,6 +63,12 @@ test('an image that cannot be removed frees no space and does not block the othe
   const { collector: aged, removed: all } = await rig(500);
   await expect(aged.collect()).rejects.toThrow();
   expect(all).toEqual(['old', 'recent']);
+});
+
+test('an image that a checkpoint has is not removed', async () => {
+  const { collector, removed } = await rig(500, undefined, ['foreign', 'old']);
+  await collector.collect().catch(() => undefined);
+  expect(removed).toEqual(['recent']);
 });
 
 test('the maximum image age applies only once the kubelet has run for that long', async () => {

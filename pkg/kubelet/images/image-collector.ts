@@ -16,6 +16,8 @@ export interface ImageCollectorDeps extends ServiceDependencies {
   readonly cache: Pick<RuntimeCache, 'images'>;
   /** The full names of images that pods use as volumes. */
   readonly volumeImages: () => readonly string[];
+  /** The IDs of the images that a rollback may need. */
+  readonly checkpointImages?: () => Promise<readonly string[]>;
   readonly onImagesRemoved: () => void;
   /** Records a warning event on the node. */
   readonly warn: (reason: string, message: string) => void;
@@ -106,12 +108,12 @@ export class ImageCollector {
   }
 
   async #uses(nowMs: number): Promise<readonly ImageUse[]> {
-    const { cri, cache, volumeImages } = this.#deps;
+    const { cri, cache, volumeImages, checkpointImages } = this.#deps;
     const images = await cri.listImages();
     const present = new Set(images.map(({ id }) => id));
     await this.#deps.pullRecords?.prune(present, nowMs);
     for (const id of this.#images.keys()) if (!present.has(id)) this.#images.delete(id);
-    const used = new Set([...cache.images(), ...volumeImages()]);
+    const used = new Set([...cache.images(), ...volumeImages(), ...((await checkpointImages?.()) ?? [])]);
     return images.map((image) => {
       const inUse = used.has(image.id) || [...image.tags, ...image.digests].some((name) => used.has(name));
       const seen = this.#images.get(image.id) ?? { firstSeenMs: nowMs, lastUsedMs: undefined };

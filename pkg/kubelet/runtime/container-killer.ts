@@ -30,6 +30,8 @@ const exitPollMs = 100;
 
 /** With --fast-timers, the time after which a container that has ignored its stop signal is killed. */
 const earlyKillMs = 1000;
+/** The same for a checkpoint. A container with a preStop hook gets the longer time, because the hook may end it. */
+const checkpointKillMs = 100;
 
 type IgnoresStopSignal = (container: RuntimeContainer) => Promise<boolean>;
 
@@ -49,6 +51,8 @@ export interface KillRequest {
   /** For a whole pod. Default: one second, so that the preStop hooks of a deleted pod always start. */
   readonly graceSecondsMin?: number;
   readonly message?: string;
+  /** A checkpoint never waits for a container that ignores its stop signal. */
+  readonly isForCheckpoint?: boolean;
 }
 
 export function graceSecondsOf({ pod, graceSeconds }: KillRequest, container: RuntimeContainer | undefined): number {
@@ -69,6 +73,7 @@ export class ContainerKiller {
   readonly #version: HookDeps['version'];
   readonly #sendSignal: (pid: number, signal: number) => void;
   readonly #ignoresStopSignal: IgnoresStopSignal | undefined;
+  readonly #keepsGracePeriods: boolean;
   readonly #ending = new Map<string, Set<Ending>>();
   constructor(deps: {
     readonly version: HookDeps['version'];
@@ -80,6 +85,8 @@ export class ContainerKiller {
     readonly sendSignal: (pid: number, signal: number) => void;
     /** Set if the containers for which it is true do not get their grace period. */
     readonly ignoresStopSignal?: IgnoresStopSignal | undefined;
+    /** Limits that to checkpoints. */
+    readonly keepsGracePeriods?: boolean;
   }) {
     this.#cri = deps.cri;
     this.#clock = deps.clock;
@@ -89,6 +96,7 @@ export class ContainerKiller {
     this.#version = deps.version;
     this.#sendSignal = deps.sendSignal;
     this.#ignoresStopSignal = deps.ignoresStopSignal;
+    this.#keepsGracePeriods = deps.keepsGracePeriods ?? false;
   }
 
   /**
@@ -132,7 +140,7 @@ export class ContainerKiller {
     try {
       await this.#preStop(container, pod, ending, podIp);
       if (turn !== undefined) await this.#inTime(turn, ending);
-      earlyKill = await this.#scheduleEarlyKill(container);
+      earlyKill = await this.#scheduleEarlyKill(container, request);
       if (await this.#ownSignal(container, pod)) {
         ending.signalled = true;
         ending.deadlineMs = Math.max(ending.deadlineMs, this.#clock.monotonicMs() + stopSecondsMin * 1000);
@@ -149,13 +157,21 @@ export class ContainerKiller {
     }
   }
 
+  /** Returns undefined if the container gets its grace period even if it ignores its stop signal. */
+  #earlyKillMs(container: RuntimeContainer, { isForCheckpoint }: KillRequest): number | undefined {
+    const hasHook = container.annotations[preStopAnnotation] !== undefined;
+    if (isForCheckpoint === true) return hasHook ? earlyKillMs : checkpointKillMs;
+    return hasHook || this.#keepsGracePeriods ? undefined : earlyKillMs;
+  }
+
   /**
-   * Kills a container that ignores its stop signal both before that is sent and a second later. One check is not
+   * Kills a container that ignores its stop signal both before that is sent and a moment later. One check is not
    * enough: a program may remove its handler while it shuts down, or install it just before the signal arrives.
    */
-  async #scheduleEarlyKill(container: RuntimeContainer): Promise<Timer | undefined> {
+  async #scheduleEarlyKill(container: RuntimeContainer, request: KillRequest): Promise<Timer | undefined> {
     const ignoresStopSignal = this.#ignoresStopSignal;
-    if (ignoresStopSignal === undefined || container.annotations[preStopAnnotation] !== undefined) return undefined;
+    const delayMs = this.#earlyKillMs(container, request);
+    if (ignoresStopSignal === undefined || delayMs === undefined) return undefined;
     const keepGracePeriod = (err: unknown): false => {
       this.#logger.debug({ container: container.id, cause: errorMessage(err) }, 'the container keeps its grace period');
       return false;
@@ -164,7 +180,7 @@ export class ContainerKiller {
     const killIfIgnored = async (): Promise<void> => {
       if (await ignoresStopSignal(container)) await this.#cri.stopContainer(container.id, 0);
     };
-    return this.#clock.after(earlyKillMs, () => void killIfIgnored().catch(keepGracePeriod));
+    return this.#clock.after(delayMs, () => void killIfIgnored().catch(keepGracePeriod));
   }
 
   async #preStop(container: RuntimeContainer, pod: Pod | undefined, ending: Ending, podIp: string): Promise<void> {

@@ -47,3 +47,28 @@ test.each([
   await killed;
   expect(stopContainer.mock.calls.map(([, seconds]) => seconds)).toEqual(expected);
 });
+
+test.each([
+  ['is deleted', false, {}, [30]],
+  ['is shut down for a checkpoint', true, {}, [30, 0]],
+  [
+    'has a preStop hook, and is shut down for a checkpoint',
+    true,
+    { [preStopAnnotation]: '{"sleep":{"seconds":0}}' },
+    [30, 0],
+  ],
+])(
+  'the timeouts without fast timers for a deaf container that %s',
+  async (_, isForCheckpoint, annotations, expected) => {
+    const deps = new VirtualDependencies();
+    const stopContainer = jest.fn((_id: string, seconds: number) => sleep(deps.clock, seconds * 1000));
+    const stopping = new AbortController().signal;
+    const killer = new ContainerKiller(
+      stub({ ...deps, cri: { stopContainer }, stopping, ignoresStopSignal: async () => true, keepsGracePeriods: true }),
+    );
+    const killed = killer.kill('u', container(annotations), { pod: undefined, isForCheckpoint }, '');
+    await deps.clock.advanceAsync(31_000);
+    await killed;
+    expect(stopContainer.mock.calls.map(([, seconds]) => seconds)).toEqual(expected);
+  },
+);

@@ -24,6 +24,7 @@ import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
 
 const csiDirectory = 'kubernetes.io~csi';
+const emptyDirDirectory = 'kubernetes.io~empty-dir';
 
 export interface PodVolumesDeps extends ClaimVolumesDeps, LiveVolumesDeps {
   readonly images: ImageVolumes;
@@ -302,7 +303,8 @@ export class PodVolumes implements Runnable {
 
   /**
    * Empties the pod's directory, so that `setUp` begins anew. The volumes of CSI drivers stay mounted, because their
-   * driver may be restarting too. The sandbox keeps its range of user IDs.
+   * driver may be restarting too. The emptyDir volumes on disk stay, as at a reboot. The sandbox keeps its range of user
+   * IDs.
    */
   async clear(uid: string): Promise<void> {
     const directory = this.podDir(uid);
@@ -310,7 +312,8 @@ export class PodVolumes implements Runnable {
     await this.#deps.images.release(uid, directory);
     for (const parent of ['volumes', 'plugins']) {
       for (const plugin of await entriesIn(path.join(directory, parent))) {
-        if (plugin !== csiDirectory) await removeTree(path.join(directory, parent, plugin));
+        if (plugin === csiDirectory || plugin === emptyDirDirectory) continue;
+        await removeTree(path.join(directory, parent, plugin));
       }
     }
     for (const name of ['containers', 'etc-hosts', 'volume-subpaths']) await removeTree(path.join(directory, name));

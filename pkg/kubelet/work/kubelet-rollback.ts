@@ -3,6 +3,7 @@ import { formatPod } from '../contracts/labels.ts';
 import type { KubeletCalls } from '../contracts/rollback-calls.ts';
 import type { PressureWatch } from '../eviction/pressure-watch.ts';
 import type { NodeAgent } from '../node/node-agent.ts';
+import { graceSecondsOf } from '../runtime/container-killer.ts';
 import type { ClaimDirectories } from '../volumes/claim-directories.ts';
 import type { ApiSession } from './api-session.ts';
 import type { PodRecords } from './pod-records.ts';
@@ -41,16 +42,28 @@ export class KubeletRollback implements KubeletCalls {
   }
 
   async clearPods(uids: readonly string[]): Promise<void> {
-    const { workers, records, clock, nodeName } = this.#deps;
-    for (const uid of uids) workers.clear(uid);
+    for (const uid of uids) this.#deps.workers.clear(uid);
+    for (const uid of uids) await this.#waitUntilCleared(uid, clearMsMax);
+  }
+
+  async shutDownPods(uids: readonly string[]): Promise<void> {
+    const { workers, records } = this.#deps;
+    for (const uid of uids) workers.clear(uid, { shutsDown: true });
     for (const uid of uids) {
-      const deadlineMs = clock.monotonicMs() + clearMsMax;
-      for (let record = records.get(uid); record?.restart === 'requested'; record = records.get(uid)) {
-        if (clock.monotonicMs() > deadlineMs) {
-          throw new Error(`the kubelet of ${nodeName} cannot remove the containers of ${formatPod(record.pod)}`);
-        }
-        await sleep(clock, pollMs);
+      const graceSeconds = graceSecondsOf({ pod: records.get(uid)?.pod }, undefined);
+      await this.#waitUntilCleared(uid, graceSeconds * 1000 + clearMsMax);
+    }
+  }
+
+  async #waitUntilCleared(uid: string, timeoutMs: number): Promise<void> {
+    const { records, clock, nodeName } = this.#deps;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    for (let record = records.get(uid); record?.restart !== undefined; record = records.get(uid)) {
+      if (record.restart === 'cleared') return;
+      if (clock.monotonicMs() > deadlineMs) {
+        throw new Error(`the kubelet of ${nodeName} cannot remove the containers of ${formatPod(record.pod)}`);
       }
+      await sleep(clock, pollMs);
     }
   }
 

@@ -113,7 +113,7 @@ export class PodCleanup {
     return true;
   }
 
-  /** Removes all that the containers have written or seen. It keeps a working sandbox, the CPUs and the devices. */
+  /** Removes what a reboot would, and the logs. It keeps a working sandbox, the CPUs and the devices. */
   async clear(record: WorkRecord): Promise<void> {
     const { uid, pod } = record;
     const { cache, runtime, prober, volumes } = this.#deps;

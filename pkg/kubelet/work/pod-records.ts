@@ -26,7 +26,9 @@ export interface WorkRecord extends PodProgress {
   /** The runtime's state in that status. */
   shown?: PodRuntimeState | undefined;
   /** Set if a rollback restarts the pod in its sandbox. A new record replaces this one at the end of the hold. */
-  restart?: 'requested' | 'cleared';
+  restart?: 'shutdown requested' | 'requested' | 'cleared';
+  /** When a checkpoint or a rollback last removed the containers. They start again whatever their restart policy. */
+  clearedAtMs?: number;
   /** Aborted when the pod must terminate, so that its sync stops waiting for image pulls and hooks. */
   readonly ending: AbortController;
   /** When the next periodic sync and live volume refresh is due. */

@@ -211,10 +211,10 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     for (const uid of held) this.#queue.add(uid);
   }
   /** Empties the pod's sandbox. When there is no hold, the pod then starts as if it had just arrived. */
-  clear(uid: string): void {
+  clear(uid: string, { shutsDown = false } = {}): void {
     const record = this.#records.get(uid);
     if (record === undefined) return;
-    record.restart = 'requested';
+    record.restart = shutsDown ? 'shutdown requested' : 'requested';
     record.ending.abort(endingError);
     this.#deps.statuses.abandon(uid);
     this.#queue.add(uid);
@@ -335,12 +335,22 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
 
   async #restartInPlace(record: WorkRecord): Promise<void> {
-    if (record.restart === 'requested') await this.#clearance.clear(record);
+    if (record.restart === 'shutdown requested') await this.#shutDown(record);
+    if (record.restart !== 'cleared') await this.#clearance.clear(record);
     record.restart = 'cleared';
     if (record.removed || this.#deferIfHeld(record)) return;
     this.#capacity.forget(record.uid);
     this.#clearance.forget(record.uid);
     this.#forget(record);
+    // If the checkpoint has failed, the pod's status still shows the former containers.
+    const successor = this.#records.get(record.uid);
+    if (successor !== undefined) successor.clearedAtMs = this.#deps.clock.nowMs();
+  }
+
+  async #shutDown({ uid, pod }: WorkRecord): Promise<void> {
+    const { cache, killer, prober } = this.#deps;
+    prober.forgetPod(uid);
+    await killer.killAll(uid, await cache.refresh(uid), { pod, isForCheckpoint: true });
   }
 
   #deferIfHeld({ uid, pod }: WorkRecord): boolean {
@@ -376,7 +386,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const state = !record.admitted && cache.lacks(uid) ? cache.get(uid) : await cache.refresh(uid);
     if (startRetries.appliesTo(record, state)) return startRetries.discardFailures(record, state);
     allocations.load(pod);
-    record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs: this.#deps.savedAtMs });
+    const savedAtMs = record.clearedAtMs ?? this.#deps.savedAtMs;
+    record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs });
     if (state.sandboxes.length > 0) record.admitted = true;
     const isNew = !record.admitted;
     const rejection = record.admitted ? undefined : await this.#capacity.admit(record);
@@ -485,6 +496,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
 
   #publish(record: WorkRecord, state: PodRuntimeState): void {
+    // A checkpoint must find the status from before the shutdown.
+    if (record.restart !== undefined && !record.removed) return;
     const hadStarted = hasStarted(record.status ?? record.pod.status);
     record.shown = state;
     record.status = this.#reporter.report(record, state);

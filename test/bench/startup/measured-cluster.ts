@@ -33,9 +33,9 @@ export class MeasuredCluster implements Contender {
   readonly #command: StartCommand;
   readonly #isNamed: boolean;
   #program: string;
-  constructor(checkout: string, command: StartCommand, isFirstOfHost: boolean) {
+  constructor(checkout: string, command: StartCommand, isFirstOfHost: boolean, cache?: string) {
     this.#checkout = checkout;
-    this.#cache = path.resolve(isFirstOfHost ? this.directory : checkout, '.cache');
+    this.#cache = cache ?? path.resolve(isFirstOfHost ? this.directory : checkout, '.cache');
     this.#program = path.resolve(checkout, 'dist/coxswain/start.cjs');
     this.#command = command;
     this.#isNamed = command !== 'up';

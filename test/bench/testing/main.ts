@@ -4,15 +4,17 @@
  * the counts. BENCH_BESIDE=DIST alternates with the library of another build.
  *
  * As root, it also measures rollbacks on the clusters of BENCH_ROLLBACK ("--quick --workers=2", one flag for each). It
- * compares them with the reset of CHECKOUT (this one), and runs a series of BENCH_SERIES (500). BASELINE=upstream adds
+ * compares them with the reset of CHECKOUT (this one), and runs a series of BENCH_SERIES (300). BASELINE=upstream adds
  * the deletion of a namespace on upstream's components.
  *
- * ONLY selects measurements of restarts.ts, such as "nginx crds", and skips all others.
+ * ONLY selects measurements of restarts.ts, such as "nginx crds", and skips all others. With CHECKOUT, it selects those
+ * of beside-release.ts instead. ONLY=series runs the series on a quick cluster.
  */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { median } from '../../support/median.ts';
+import { measureBeside } from './beside-release.ts';
 import { packageSize } from './package-size.ts';
 import { runInParallel } from './parallel.ts';
 import { measureRestarts } from './restarts.ts';
@@ -22,6 +24,7 @@ const numberOf = (name: string, fallback: number): number => Number(process.env[
 const runs = numberOf('BENCH_RUNS', 20);
 const parallel = numberOf('BENCH_PARALLEL', 200);
 const clusters = numberOf('BENCH_CLUSTERS', 5);
+const series = numberOf('BENCH_SERIES', 300);
 const execute = promisify(execFile);
 
 const write = (text: string): void => {
@@ -75,7 +78,6 @@ async function inContainers(): Promise<void> {
 
 async function rollbacks(): Promise<void> {
   const { BASELINE, BENCH_ROLLBACK = '--quick --workers=2', CHECKOUT = '.' } = process.env;
-  const series = numberOf('BENCH_SERIES', 500);
   for (const flag of BENCH_ROLLBACK.match(/\S+/g) ?? []) {
     await compareWithReset([flag], CHECKOUT);
     if (series > 0) await measureSeries([flag], series);
@@ -84,9 +86,16 @@ async function rollbacks(): Promise<void> {
   if (BASELINE === 'upstream') await measureUpstreamDeletion();
 }
 
+async function measureSelected(selected: readonly string[]): Promise<void> {
+  const { CHECKOUT } = process.env;
+  const names = selected.filter((name) => name !== 'series');
+  await (CHECKOUT === undefined ? measureRestarts(names) : measureBeside(CHECKOUT, names));
+  if (selected.includes('series')) await measureSeries(['--quick'], series);
+}
+
 async function main(): Promise<void> {
   const selected = process.env['ONLY']?.match(/[^\s,]+/g);
-  if (selected != null) return measureRestarts(selected);
+  if (selected != null) return measureSelected(selected);
   write(await packageSize());
   if (runs > 0) await inProcess();
   else write('skipped: control planes in a process (BENCH_RUNS=0)');

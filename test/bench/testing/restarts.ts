@@ -1,4 +1,4 @@
-/** Measures rollbacks to a checkpoint with --restart-pods. Each time is that of the whole command. */
+/** Measures rollbacks that restart pods. Each time is that of the whole command. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -41,7 +41,7 @@ function kubectl(cluster: MeasuredCluster, args: string, input = ''): Promise<st
 }
 
 async function timeRollbacks(cluster: MeasuredCluster, runTest?: () => Promise<unknown>): Promise<number> {
-  await cluster.run(['checkpoint', 'bench', '--restart-pods']);
+  await cluster.run(['checkpoint', 'bench']);
   return medianOfRounds(rounds, async () => {
     await delay(pauseMs);
     await runTest?.();
@@ -65,7 +65,7 @@ async function timeShop(cluster: MeasuredCluster, client: ApiClient, ...values: 
 function measureNginx(): Promise<void> {
   return withCluster('--quick', async (cluster) => {
     await addNginx(cluster);
-    report('--restart-pods: nginx', `${await timeRollbacks(cluster)} ms`);
+    report('rollback: nginx', `${await timeRollbacks(cluster)} ms`);
     const deletedMs = await timeRollbacks(cluster, () => kubectl(cluster, 'delete deployment web'));
     report("  after the README's test has deleted it", `${deletedMs} ms`);
   });
@@ -82,7 +82,7 @@ function measureDatabase(): Promise<void> {
     await timePrograms();
     const programsMs = await medianOfRounds(rounds, timePrograms);
     report(
-      '--restart-pods: application, PostgreSQL and Redis',
+      'rollback: application, PostgreSQL and Redis',
       `${rollbackMs} ms, ${rollbackMs - programsMs} ms more than the programs`,
     );
   });
@@ -90,7 +90,7 @@ function measureDatabase(): Promise<void> {
 
 async function measureChart(): Promise<void> {
   const rollbackMs = await withCluster('--quick', timeShop);
-  report('--restart-pods: the whole chart', `${rollbackMs} ms`);
+  report('rollback: the whole chart', `${rollbackMs} ms`);
   if (process.env['BASELINE'] !== 'upstream') return;
   const upstreamMs = await timeUpstreamReinstall();
   const ratio = (rollbackMs / upstreamMs).toFixed(2);
@@ -115,10 +115,10 @@ function measurePods(): Promise<void> {
       await rollBack();
       return cpuMsOf(() => addNginx(cluster, 30));
     });
-    await cluster.run(['checkpoint', 'bench', '--restart-pods']);
+    await cluster.run(['checkpoint', 'bench']);
     const rollbackMs = await medianOfRounds(Math.min(rounds, 3), () => cpuMsOf(rollBack));
     const ratio = (rollbackMs / creationMs).toFixed(2);
-    report('--restart-pods: 30 pods', `${rollbackMs} ms of the node's CPU, ${ratio} of creating them`);
+    report('rollback: 30 pods', `${rollbackMs} ms of the node's CPU, ${ratio} of creating them`);
   });
 }
 
@@ -147,7 +147,7 @@ async function measureDefinitions(): Promise<void> {
       }
       await kubectl(cluster, 'wait crd/kind99s.group9.example.com --for=condition=Established');
       const extraMs = (await timeRollbacks(cluster)) - plainMs;
-      report(`--restart-pods: nginx and 100 CRDs, with ${flag}`, `${extraMs} ms more than ${plainMs} ms`);
+      report(`rollback: nginx and 100 CRDs, with ${flag}`, `${extraMs} ms more than ${plainMs} ms`);
     });
   }
 }

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { namespaces } from '../../../pkg/client/resources.ts';
+import { sandboxOf } from '../../../pkg/cluster-model/state/layout.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { definitionManifest, shopManifests } from '../../robustness/rollback/shop.ts';
 import { applyManifests, waitForDeployment, waitUntilTrue } from '../../robustness/rollback/tested-cluster.ts';
@@ -10,9 +11,8 @@ import { MeasuredCluster } from '../startup/measured-cluster.ts';
 import { UpstreamCluster } from '../startup/upstream/upstream-cluster.ts';
 
 const rounds = 5;
-/** The series is measured at this rollback and at its end, each time as the median of the last `seriesWindow`. */
-const seriesReference = 50;
-const seriesWindow = 20;
+/** The series is measured at this rollback and at its end, each time as the median of this many. */
+const seriesReference = 10;
 
 export function report(title: string, text: string): void {
   process.stdout.write(`${title.padEnd(58)} ${text}\n`);
@@ -83,11 +83,11 @@ async function measureVolumes(cluster: MeasuredCluster, client: ApiClient, plain
     return cluster.run(['kubectl', 'exec', '--namespace=shop', 'deployment/web', '--', 'sh', '-c', script]);
   };
   await fill(100);
-  await cluster.run(['checkpoint', 'bench']);
+  await cluster.run(['checkpoint', 'bench', '--restart-pods=false']);
   const changedMs = await medianOfRounds(rounds, () => fill(100).then(() => timeRollback(cluster, client)));
   report('  with a changed volume of 100 MB', `${changedMs - plainMs} ms more`);
   await fill(1024);
-  await cluster.run(['checkpoint', 'bench']);
+  await cluster.run(['checkpoint', 'bench', '--restart-pods=false']);
   const unchangedMs = await medianOfRounds(rounds, () => timeRollback(cluster, client));
   report('  with an unchanged volume of 1 GB', `${unchangedMs - plainMs} ms more`);
 }
@@ -97,7 +97,7 @@ export async function compareWithReset(flags: readonly string[], resetCheckout: 
   const resetMs = await withPreparedCluster(resetCheckout, flags, timeReset);
   report(`${flags.join(' ')}: coxswain reset`, `${resetMs} ms`);
   await withPreparedCluster('.', flags, async (cluster, client) => {
-    await cluster.run(['checkpoint', 'bench']);
+    await cluster.run(['checkpoint', 'bench', '--restart-pods=false']);
     const rollbackMs = await medianOfRounds(2 * rounds, () => timeRollback(cluster, client));
     report('  coxswain rollback', `${rollbackMs} ms, ${(rollbackMs / resetMs).toFixed(2)} of the reset`);
     if (flags.includes('--quick')) await measureVolumes(cluster, client, rollbackMs);
@@ -107,23 +107,27 @@ export async function compareWithReset(flags: readonly string[], resetCheckout: 
 export function measureSeries(flags: readonly string[], count: number): Promise<void> {
   return withPreparedCluster('.', flags, async (cluster, client) => {
     await cluster.run(['checkpoint', 'bench']);
-    const disks = path.join(path.dirname(cluster.kubeconfig), 'sandbox/nodes');
-    const times = [];
-    const cpuTimes = [];
-    const memories = [];
+    const disks = sandboxOf(path.dirname(cluster.kubeconfig));
+    const units = ['ms', 'ms of CPU with its test', 'MB of memory', 'MB of disk'];
+    const times: number[] = [];
+    const cpuTimes: number[] = [];
+    const memories: number[] = [];
+    const windows: (readonly number[])[] = [];
     for (let rollback = 1; rollback <= count; rollback++) {
       const cpuSeconds = cluster.meter.cpuSeconds();
       times.push(await timeRollback(cluster, client));
       cpuTimes.push(1000 * (cluster.meter.cpuSeconds() - cpuSeconds));
       memories.push(cluster.meter.programs().reduce((sum, { pssMb }) => sum + pssMb, 0));
       if (rollback !== seriesReference && rollback !== count) continue;
-      const recent = (values: number[]) => Math.round(median(values.slice(-seriesWindow)));
       const diskMb = Number.parseInt(await mustRun('du', ['-sxm', disks]));
-      const time = `${recent(times)} ms, ${recent(cpuTimes)} ms of CPU with its test`;
-      report(
-        `${flags.join(' ')}: rollback ${rollback}`,
-        `${time}, ${recent(memories)} MB of memory, ${diskMb} MB of disk`,
-      );
+      windows.push([...[times, cpuTimes, memories].map((values) => median(values.slice(-seriesReference))), diskMb]);
+    }
+    const [early = [], late = early] = windows;
+    report(`${flags.join(' ')}: rollback ${count} over rollback ${seriesReference}`, '');
+    for (const [index, unit] of units.entries()) {
+      const before = early[index] ?? 0;
+      const after = late[index] ?? 0;
+      report(`  ${unit}`, `${after.toFixed(0)} over ${before.toFixed(0)}: ${(after / before).toFixed(2)}`);
     }
   });
 }

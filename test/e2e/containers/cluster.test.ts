@@ -154,11 +154,11 @@ test('a saved state is restored with its objects, repeatedly', async () => {
   await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('snapshot absent not found');
 });
 
-test('a snapshot with restartPods gives a pod a new container at the same address', async () => {
+test('a restore gives a pod a new container at the same address', async () => {
   const readStatus = async () => (await api.readNamespacedPod({ namespace: 'default', name: 'restarted' })).status;
   await api.createNamespacedPod(pod('restarted', serve));
   await until(async () => ((await phase('restarted')) === 'Running' ? true : undefined));
-  const state = await cluster.snapshot({ restartPods: true });
+  const state = await cluster.snapshot();
   const before = await readStatus();
   await cluster.restore(state);
   const after = await readStatus();

@@ -1,4 +1,4 @@
-/** What a test sees of a checkpoint with --restart-pods. */
+/** What a test sees: the checkpoint was a clean shutdown, and each rollback is a boot from those disks. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { cli } from '../../support/checkout.ts';
 jest.setTimeout(600_000);
 
 const manifests = path.join(__dirname, '../../robustness/rollback/restarted-pods.yaml');
-const traces = ['/trace', '/disk/trace', '/memory/trace', '/dev/shm/trace'];
+const traces = ['/trace', '/memory/trace', '/dev/shm/trace', '/dev/mqueue/trace'];
 
 let home: string;
 let client: ApiClient;
@@ -26,6 +26,14 @@ const inPod = (pod: string, script: string) => coxswain('kubectl', 'exec', pod, 
 const waitForPods = (...names: string[]) =>
   coxswain('kubectl', 'wait', '--for=condition=Ready', '--timeout=200s', 'pods', ...names);
 
+const onNode = (node: string, script: string) => coxswain('shell', node, '--', 'sh', '-ec', script);
+const nodeOf = async (name: string) => String((await client.get(pods, { namespace: 'default', name })).spec.nodeName);
+
+async function expectWriterFiles() {
+  const script = 'cat /static/state /host/state /scratch/state; stat -c %a:%u /scratch';
+  expect(await inPod('writer', script)).toBe('stopped\nstopped\nstopped\n700:7\n');
+}
+
 async function describePod(name: string) {
   const { status } = await client.get(pods, { namespace: 'default', name });
   const { restartCount, containerID, lastState } = status?.containerStatuses?.[0] ?? {};
@@ -33,8 +41,9 @@ async function describePod(name: string) {
 }
 
 async function expectCheckpointFiles() {
-  const script = `wget -qO- http://db; ls ${traces.join(' ')}; cat /disk/index.html /color`;
-  expect(await inPod('app', script)).toBe('prepared\nblue');
+  const script = `wget -qO- http://db; ls ${traces.join(' ')} /disk/trace /empty/trace; cat /disk/index.html /color`;
+  // The init container has run once before the checkpoint, and once since.
+  expect(await inPod('app', script)).toBe('prepared\nprepared\nblue');
   expect(await coxswain('kubectl', 'logs', 'app')).toBe('starting\n');
 }
 
@@ -49,11 +58,14 @@ describe.each([
     home = mkdtempSync('/var/tmp/restart-pods-');
     await coxswain('create', ...flags);
     client = connectToKubeconfig(await coxswain('kubeconfig'));
+    await coxswain('image', 'tag', 'busybox:1.37', 'writer:test');
     await coxswain('kubectl', 'apply', '-f', manifests);
-    await waitForPods('--all');
+    await waitForPods('app', 'db', 'kept', 'writer');
+    await coxswain('kubectl', 'wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/finished');
     await inPod('app', `touch ${traces.join(' ')}`);
+    await onNode(await nodeOf('writer'), 'mkdir /srv/existing');
     saved = await describePod('app');
-    await coxswain('checkpoint', '--restart-pods');
+    await coxswain('checkpoint');
   });
   afterAll(async () => {
     await coxswain('delete', '--all', '--force');
@@ -65,7 +77,7 @@ describe.each([
 
   test('restarts pods in their sandboxes, and keeps the one with the label', async () => {
     const kept = await describePod('kept');
-    await inPod('app', `touch ${traces.join(' ')}; echo error > /proc/1/fd/1`);
+    await inPod('app', `touch ${traces.join(' ')} /disk/trace /empty/trace; echo error > /proc/1/fd/1`);
     await inPod('db', 'echo row > /data/index.html');
     await coxswain('kubectl', 'patch', 'configmap', 'app', '--patch={"data":{"color":"red"}}');
     await coxswain('rollback');
@@ -74,12 +86,77 @@ describe.each([
     expect(await describePod('kept')).toEqual(kept);
   });
 
+  test('restores what a pod has written to its volumes while it shut down', async () => {
+    await expectWriterFiles();
+    await inPod('writer', 'echo test | tee /static/state /host/state /scratch/state; chmod 777 /scratch');
+    await coxswain('rollback');
+    await expectWriterFiles();
+  });
+
+  test("removes a directory that a test's volume has created, but not one that was there before", async () => {
+    const node = await nodeOf('writer');
+    const volumes = ['/srv/created', '/srv/existing'].map((directory, index) => ({
+      name: `volume-${index}`,
+      hostPath: { path: directory, type: 'DirectoryOrCreate' },
+    }));
+    const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+    const containers = [{ name: 'new', image: 'busybox:1.37', command: ['sleep', '1d'], volumeMounts }];
+    const overrides = JSON.stringify({ spec: { nodeName: node, containers, volumes } });
+    await coxswain('kubectl', 'run', 'new', '--image=busybox:1.37', `--overrides=${overrides}`);
+    await waitForPods('new');
+    await coxswain('rollback');
+    expect(await onNode(node, 'ls -d /srv/created /srv/existing || true')).toBe('/srv/existing\n');
+  });
+
+  test.each([
+    'ip link set eth0 mtu 1300',
+    'ip route add blackhole 198.51.100.0/24',
+    'nft add table inet test',
+    'echo 7 > /proc/sys/net/ipv4/tcp_retries2',
+    'echo nameserver 127.0.0.9 >> /proc/$pid/root/etc/resolv.conf',
+  ])('replaces a sandbox after "%s"', async (change) => {
+    const before = await describePod('writer');
+    const findWriter =
+      'export pid=$(grep -ls "^WRITER=yes$" -z /proc/[0-9]*/environ | cut -d/ -f3 | sort -n | head -1)';
+    await onNode(await nodeOf('writer'), `${findWriter}; nsenter --target=$pid --net sh -ec '${change}'`);
+    await coxswain('rollback');
+    const { address } = await describePod('writer');
+    expect(address).not.toBe(before.address);
+    await expectWriterFiles();
+    await coxswain('rollback');
+    expect((await describePod('writer')).address).toBe(address);
+  });
+
+  test.each([
+    ['tag', 'nginx', 'writer:test'],
+    ['remove', '--force', 'writer:test'],
+    ['tag', 'nginx', 'writer:new'],
+  ])('undoes "image %s %s %s"', async (...words) => {
+    const listImages = () => coxswain('image', 'list', '--output=json');
+    const before = await listImages();
+    await coxswain('image', ...words);
+    await coxswain('rollback');
+    expect(await listImages()).toBe(before);
+    await expectWriterFiles();
+  });
+
+  test('refuses a volume that it cannot restore, until that has the label', async () => {
+    const spec = { capacity: { storage: '1Mi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/etc/ssl' } };
+    await client.raw('POST', '/api/v1/persistentvolumes', { metadata: { name: 'system' }, spec });
+    await expect(coxswain('checkpoint', '--as=other')).rejects.toThrow('label pv system coxswain.io/keep-running=true');
+    await coxswain('kubectl', 'label', 'pv', 'system', 'coxswain.io/keep-running=true');
+    await coxswain('checkpoint', '--as=other');
+    await coxswain('checkpoint', '--delete=other');
+    await coxswain('rollback');
+    await expectCheckpointFiles();
+  });
+
   test('keeps an idle port-forward', async () => {
     const forward = start('kubectl', 'port-forward', 'service/app', ':80');
     try {
       const address = /127\.0\.0\.1:\d+/.exec(String(await once(forward.stdout, 'data')))?.[0];
       await coxswain('rollback');
-      expect(await (await fetch(`http://${address}`)).text()).toBe('prepared\n');
+      expect(await (await fetch(`http://${address}`)).text()).toBe('prepared\nprepared\n');
     } finally {
       forward.kill();
     }
@@ -98,10 +175,12 @@ describe.each([
     await expectCheckpointFiles();
   });
 
-  test('brings deleted pods back with their restart counts', async () => {
+  test('brings deleted pods back with their restart counts, emptyDir volumes and logs', async () => {
     await coxswain('kubectl', 'delete', '-f', manifests, '--wait=false');
     await coxswain('rollback');
     await expectCheckpointFiles();
+    await expectWriterFiles();
+    expect(await coxswain('kubectl', 'logs', 'finished')).toBe('done\n');
     expect((await describePod('app')).restartCount).toBe(saved.restartCount);
   });
 });

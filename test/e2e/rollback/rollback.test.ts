@@ -135,8 +135,8 @@ describe.each([
   });
 });
 
-describe('a checkpoint that restarts pods', () => {
-  useCluster(() => coxswain('create', 'tested', '--quick', '--workers=1'), ['--restart-pods']);
+describe('a checkpoint that keeps pods running', () => {
+  useCluster(() => coxswain('create', 'tested', '--quick', '--workers=1'), ['--restart-pods=false']);
 
   test.each(seeds)('keeps no trace of random test %i', (seed) => check.runTest(seed));
 });
@@ -153,6 +153,7 @@ describe('PostgreSQL', () => {
     const url = '/api/v1/namespaces/default/pods';
     await cluster.client.raw('POST', url, pod);
     await waitUntilTrue('PostgreSQL runs', () => sql('create table orders as select generate_series(1, 50000) as id'));
+    await sql('create table users (id serial); insert into users select from generate_series(1, 3)');
     return {
       disturbances: {
         'insert rows': () => sql('insert into orders select generate_series(1, 50000)'),
@@ -165,6 +166,14 @@ describe('PostgreSQL', () => {
   }
 
   useCluster(() => coxswain('create', 'tested', '--quick', '--mount=/usr:/host-usr:ro'), [], installPostgres);
+
+  test('starts without a recovery, which would skip IDs', async () => {
+    const addUser = () => sql('with added as (insert into users default values returning id) select id from added');
+    expect(await addUser()).toBe('4\n');
+    await coxswain('rollback');
+    expect(await addUser()).toBe('4\n');
+    await coxswain('rollback');
+  });
 
   test.each(seeds)('has the rows of the checkpoint after random test %i', (seed) => check.runTest(seed));
 });

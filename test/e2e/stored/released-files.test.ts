@@ -160,7 +160,7 @@ async function expectRollbackToSample(archivePrefix: string, nodes: readonly str
   expect(await run('coxswain kubectl -n sample get configmaps')).not.toContain('after-checkpoint');
 }
 
-/** Rolls back once more, which replaces the sample's container. Only with `--restart-pods` does its sandbox stay. */
+/** Rolls back once more, which replaces the sample's container. */
 async function rollbackKeepsSandbox(): Promise<boolean> {
   const podIp = (): Promise<string> => run('coxswain kubectl -n sample get pods -l app=web -o jsonpath={..podIP}');
   const before = await podIp();
@@ -176,7 +176,7 @@ test.each([
   const directory = '$SAMPLES/../1159e398';
   await run(`coxswain create --from "${directory}/${file}"`);
   await expectRollbackToSample(`${directory}/${prefix}`, nodes);
-  expect(await rollbackKeepsSandbox()).toBe(false);
+  expect(await rollbackKeepsSandbox()).toBe(true);
 });
 
 test.each([

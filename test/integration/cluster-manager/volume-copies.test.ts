@@ -5,7 +5,6 @@ import path from 'node:path';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import * as mountTable from '../../../pkg/host/mount-points.ts';
 import { VolumeCopies } from '../../../pkg/cluster/checkpoint/node/volume-copies.ts';
-import { isVolumeDirectory } from '../../../pkg/cluster/checkpoint/node/volume-roots.ts';
 
 jest.mock('../../../pkg/host/mount-points.ts', () => ({ mountPoints: jest.fn() }));
 
@@ -19,7 +18,13 @@ const owning = (...paths: string[]) => ({ paths, includes: () => true });
 const deepTree = 'for level in {1..25}; do name=$(printf "%0200d" 0); mkdir $name; cd $name; done; echo deep > file';
 
 function setMounts(...names: string[]) {
-  const mounts = names.map((name) => ({ path: path.join(volume, name), device: '0:1', isSlave: false }));
+  const mounts = names.map((name) => ({
+    path: path.join(volume, name),
+    device: '0:1',
+    root: '/',
+    isReadOnly: false,
+    isSlave: false,
+  }));
   jest.mocked(mountTable.mountPoints).mockReturnValue(mounts);
 }
 
@@ -129,7 +134,12 @@ test('missing copies are reported before anything changes', async () => {
   await expect(copies.findChanged('second', owning())).rejects.toThrow(`copy of ${volume} is missing`);
 });
 
-test('a PersistentVolume cannot name another directory of the node', () => {
-  const paths = ['/var/local-path-provisioner/pvc-1', '/var/local-path-provisioner/..', '/var/lib/coxswain/volumes'];
-  expect(paths.filter(isVolumeDirectory)).toEqual(['/var/local-path-provisioner/pvc-1']);
+test('a socket that a process has replaced is removed', async () => {
+  const listen = `${process.execPath} -e "net.createServer().listen('socket', () => process.reallyExit(0))"`;
+  inVolume(listen);
+  await copies.save('second', [volume], []);
+  await removeTree(path.join(directory, 'copies/second/0/data/socket'));
+  inVolume(`rm socket; sleep 0.02; ${listen}`);
+  await copies.restore('second', [volume]);
+  expect(existsSync(path.join(volume, 'socket'))).toBe(false);
 });

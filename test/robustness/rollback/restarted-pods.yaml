@@ -40,10 +40,12 @@ spec:
       readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}
       volumeMounts:
         - {name: disk, mountPath: /disk}
+        - {name: empty, mountPath: /empty}
         - {name: memory, mountPath: /memory}
         - {name: config, mountPath: /color, subPath: color}
   volumes:
     - {name: disk, emptyDir: {}}
+    - {name: empty, emptyDir: {}}
     - {name: memory, emptyDir: {medium: Memory}}
     - {name: config, configMap: {name: app}}
 ---
@@ -51,3 +53,50 @@ apiVersion: v1
 kind: Pod
 metadata: {name: kept, labels: {coxswain.io/keep-running: 'true'}}
 spec: {containers: [{name: kept, image: 'busybox:1.37', command: [sleep, 1d]}]}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: static}
+spec: {storageClassName: manual, capacity: {storage: 10Mi}, accessModes: [ReadWriteOnce], hostPath: {path: /mnt/static}}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: static}
+spec: {storageClassName: manual, accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Mi}}}
+---
+# It takes a second to shut down.
+apiVersion: v1
+kind: Pod
+metadata: {name: writer}
+spec:
+  containers:
+    - name: writer
+      image: writer:test
+      env: [{name: WRITER, value: 'yes'}]
+      command:
+        - sh
+        - -c
+        - |
+          stop() {
+            sleep 1
+            echo stopped | tee /static/state /host/state /scratch/state
+            chown 7 /scratch
+            chmod 700 /scratch
+            exit
+          }
+          trap stop TERM
+          sleep 1d &
+          wait
+      volumeMounts:
+        - {name: static, mountPath: /static}
+        - {name: host, mountPath: /host}
+        - {name: scratch, mountPath: /scratch}
+  volumes:
+    - {name: static, persistentVolumeClaim: {claimName: static}}
+    - {name: host, hostPath: {path: /data/writer, type: DirectoryOrCreate}}
+    - {name: scratch, emptyDir: {}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: finished}
+spec: {restartPolicy: Never, containers: [{name: finished, image: 'busybox:1.37', command: [echo, done]}]}

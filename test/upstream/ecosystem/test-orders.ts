@@ -8,7 +8,7 @@ const seeds = [1, 2, 3];
 
 /** Takes a checkpoint, and runs the tests in several orders, with a rollback after each. */
 export async function runInSeveralOrders(cluster: Cluster, tests: Tests): Promise<void> {
-  await cluster.coxswain('checkpoint', '--restart-pods');
+  await cluster.coxswain('checkpoint');
   for (const seed of seeds) {
     const random = new SeededRandom(seed);
     const order: [string, () => Promise<void>][] = [];

@@ -23,7 +23,7 @@ export async function stopControllerManager(): Promise<(() => void) | undefined>
   } catch {
     throw cannotRollBack(
       'kube-controller-manager did not stop its controllers',
-      advice`run ${coxswain('upgrade')} if the cluster runs an earlier release; with upstream's component, use ${coxswain('reset')}`,
+      advice`if it is upstream's component, use ${coxswain('reset')}`,
     );
   } finally {
     server.close();

@@ -21,7 +21,7 @@ async function hasOtherVersion(server: RequestOptions, version: string): Promise
   return status !== 404 && text !== version;
 }
 
-/** Only the built-in controller has the socket, and only since release 2.5.0. */
+/** Only the built-in controller has the socket. */
 async function isIngressBehind(version: string): Promise<boolean> {
   for (const pid of findProcessesNamed('ingress-controller')) {
     const socketPath = `/proc/${pid}/root${ingressDirectory}/${rulesVersionSocket}`;

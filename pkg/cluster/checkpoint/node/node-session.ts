@@ -5,8 +5,10 @@ import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { poll } from '../../../host/poll.ts';
 import { listDirectory, signalProcess } from '../../../host/proc.ts';
+import type { ImagesByNode } from '../../../images/retention/checkpoint-images.ts';
 import { AgentClient } from '../agent/agent-client.ts';
 import type {
+  CheckpointPlan,
   CheckpointSummary,
   NodeCalls,
   NodeDelays,
@@ -17,7 +19,8 @@ import type {
 } from '../contracts.ts';
 import { announceRollback } from './announce-rollback.ts';
 import { findNodeDelays } from './node-delays.ts';
-import { findOwnVolumes, type OwnVolumes, readDiskLayout } from './own-volumes.ts';
+import { findForeignVolumes, findOwnVolumes, readDiskLayout } from './own-volumes.ts';
+import { listPodDirectories, restorePodDirectories } from './pod-files.ts';
 import {
   findPodProcesses,
   listeningTcpPorts,
@@ -25,6 +28,7 @@ import {
   pausePodProcesses,
   sharedMappings,
 } from './pod-processes.ts';
+import { findUnchangedSandboxes, recordSandboxStates, type Sandbox } from './sandbox-states.ts';
 import { clearSharedMemory } from './shared-memory.ts';
 import type { VolumeCopies } from './volume-copies.ts';
 
@@ -39,7 +43,7 @@ function isUuid(uid: string): boolean {
 
 export interface NodeSessionDependencies {
   readonly nodeName: string;
-  readonly cri: Pick<CriClient, 'listPodSandboxes' | 'listContainers'>;
+  readonly cri: Pick<CriClient, 'listPodSandboxes' | 'listContainers' | 'listImages'>;
   readonly copies: VolumeCopies;
   /** The pods that the kubelet has failed to remove. Sessions share it, so that only one waits for them. */
   readonly stuckPods: Set<string>;
@@ -50,7 +54,11 @@ export interface NodeSessionDependencies {
 /** The work on one node during one checkpoint or one rollback. */
 export class NodeSession implements NodeCalls {
   readonly #deps: NodeSessionDependencies;
+  /** The functions that resume the paused pods. */
   readonly #resumers: (() => void)[] = [];
+  #startControllers: (() => void) | undefined;
+  /** The first inspection decides which pods keep their sandboxes. */
+  #unchangedSandboxes: Promise<readonly string[]> | undefined;
   /** Undefined unless the kubelet takes part in this rollback. */
   #hold: AgentClient | undefined;
   #releasedAtMs: number | undefined;
@@ -59,31 +67,41 @@ export class NodeSession implements NodeCalls {
   }
 
   async stopControllers(): Promise<boolean> {
-    const startControllers = await this.#deps.stopControllers();
-    if (startControllers !== undefined) this.#resumers.push(startControllers);
-    return startControllers !== undefined;
+    this.#startControllers ??= await this.#deps.stopControllers();
+    return this.#startControllers !== undefined;
   }
 
-  #connectToKubelet(): Promise<AgentClient | undefined> {
-    return AgentClient.connect(`${kubeletRoot}/${rollbackSocketName}`, `the kubelet of ${this.#deps.nodeName}`);
+  async startControllers(): Promise<void> {
+    this.#startControllers?.();
+    this.#startControllers = undefined;
   }
 
-  async canHoldStarts(): Promise<boolean> {
-    const connection = await this.#connectToKubelet();
-    connection?.close();
-    return connection !== undefined;
-  }
-
-  async holdStarts(): Promise<void> {
-    this.#hold = await this.#connectToKubelet();
+  async holdStarts(): Promise<boolean> {
+    const socketPath = `${kubeletRoot}/${rollbackSocketName}`;
+    this.#hold ??= await AgentClient.connect(socketPath, `the kubelet of ${this.#deps.nodeName}`);
     await this.#hold?.kubelet.holdStarts();
+    return this.#hold !== undefined;
+  }
+
+  async shutDownPods(uids: readonly string[]): Promise<void> {
+    await this.#hold?.kubelet.shutDownPods(uids);
+  }
+
+  async #readySandboxes(): Promise<readonly Sandbox[]> {
+    const sandboxes = await this.#deps.cri.listPodSandboxes();
+    const ready = sandboxes.filter(({ state }) => state === 'SANDBOX_READY');
+    return ready.map(({ id, metadata }) => ({ id, podUid: metadata.uid }));
+  }
+
+  async recordSandboxes(uids: readonly string[]): Promise<void> {
+    if (uids.length > 0) await recordSandboxStates(await this.#readySandboxes(), uids);
   }
 
   async clearPods(uids: readonly string[]): Promise<void> {
     if (uids.length === 0) return;
     await this.#hold?.kubelet.clearPods(uids);
-    const sandboxes = await this.#deps.cri.listPodSandboxes();
-    await clearSharedMemory(sandboxes.filter(({ metadata }) => uids.includes(metadata.uid)).map(({ id }) => id));
+    const sandboxes = await this.#readySandboxes();
+    await clearSharedMemory(sandboxes.filter(({ podUid }) => uids.includes(podUid)).map(({ id }) => id));
   }
 
   async releaseStarts(retriedPods: readonly string[]): Promise<void> {
@@ -95,14 +113,15 @@ export class NodeSession implements NodeCalls {
   async end(): Promise<void> {
     this.#hold?.close();
     this.#hold = undefined;
-    await this.resume();
+    await this.resumePods();
+    await this.startControllers();
   }
 
   pausePods(uids: readonly string[]): Promise<void> {
     return pausePodProcesses(uids, (resume) => this.#resumers.push(resume));
   }
 
-  async resume(): Promise<void> {
+  async resumePods(): Promise<void> {
     for (const resume of this.#resumers.splice(0).reverse()) resume();
   }
 
@@ -111,18 +130,25 @@ export class NodeSession implements NodeCalls {
     return Object.fromEntries([...pids].map(([uid, pid]) => [uid, listeningTcpPorts(pid)]));
   }
 
-  async #ownVolumes(volumes: readonly VolumeDirectory[]): Promise<OwnVolumes> {
-    const volumesOnNode = volumes.filter(({ node }) => node === this.#deps.nodeName);
-    return findOwnVolumes(await readDiskLayout(), volumesOnNode);
+  async listImages(): Promise<ImagesByNode[string]> {
+    const images = await this.#deps.cri.listImages();
+    return images.map(({ id, tags, digests }) => ({ id, tags, digestNames: digests }));
   }
 
-  async copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<readonly string[]> {
-    const processes = findPodProcesses(volumes.flatMap(({ pods }) => pods));
-    const mappedInodes = new Set(processes.flatMap(({ pid }) => sharedMappings(pid)));
-    const { paths } = await this.#ownVolumes(volumes);
-    await this.#deps.copies.save(volumesId, paths, [...mappedInodes]);
-    const leftOut = volumes.filter(({ node, path }) => node === this.#deps.nodeName && !paths.includes(path));
-    return leftOut.map(({ path }) => path);
+  #onThisNode(volumes: readonly VolumeDirectory[]): readonly VolumeDirectory[] {
+    return volumes.filter(({ nodes }) => nodes?.includes(this.#deps.nodeName) ?? true);
+  }
+
+  async findForeignVolumes(volumes: readonly VolumeDirectory[]): Promise<readonly VolumeDirectory[]> {
+    return findForeignVolumes(await readDiskLayout(), this.#onThisNode(volumes));
+  }
+
+  async copyVolumes(volumesId: string, plan: CheckpointPlan, imageIds: readonly string[]): Promise<void> {
+    const { copies } = this.#deps;
+    const mappedInodes = new Set(findPodProcesses(plan.podsToPause).flatMap(({ pid }) => sharedMappings(pid)));
+    const { paths } = await findOwnVolumes(await readDiskLayout(), this.#onThisNode(plan.volumes));
+    await copies.save(volumesId, [...paths, ...(await listPodDirectories(plan))], [...mappedInodes]);
+    await copies.protectImages(volumesId, imageIds);
   }
 
   syncVolumes(volumesId: string): Promise<void> {
@@ -151,16 +177,24 @@ export class NodeSession implements NodeCalls {
     return new Map(running.map(({ id, labels }) => [id, labels[podUidLabel]]));
   }
 
-  async inspect({ volumesId }: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection> {
-    const { nodeName, copies } = this.#deps;
-    const changedVolumes =
-      volumesId === undefined ? [] : await copies.findChanged(volumesId, await this.#ownVolumes(volumes));
-    const [presentPods, containers] = await Promise.all([this.#presentPods(), this.#runningContainers()]);
-    const withContainers = new Set(containers.values());
-    const runningPods = presentPods.filter((uid) => withContainers.has(uid));
-    const runningContainers = Object.fromEntries(containers);
+  async #changedVolumes(
+    checkpoint: CheckpointSummary,
+    volumes: readonly VolumeDirectory[],
+  ): Promise<readonly string[]> {
+    if (checkpoint.volumesId === undefined) return [];
+    const ownVolumes = await findOwnVolumes(await readDiskLayout(), this.#onThisNode(volumes), checkpoint.takenAtMs);
+    return this.#deps.copies.findChanged(checkpoint.volumesId, ownVolumes);
+  }
+
+  async inspect(checkpoint: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection> {
     const isHeld = this.#hold !== undefined;
-    return { node: nodeName, presentPods, runningPods, runningContainers, isHeld, changedVolumes };
+    if (isHeld) this.#unchangedSandboxes ??= this.#readySandboxes().then(findUnchangedSandboxes);
+    const [changedVolumes, unchangedSandboxes = []] = await Promise.all([
+      this.#changedVolumes(checkpoint, volumes),
+      this.#unchangedSandboxes,
+    ]);
+    const presentPods = await this.#presentPods();
+    return { node: this.#deps.nodeName, presentPods, unchangedSandboxes, isHeld, changedVolumes };
   }
 
   /** It leaves sandboxes to the kubelet. Killing one, or a container that is being created, makes CRI calls fail. */
@@ -199,6 +233,12 @@ export class NodeSession implements NodeCalls {
     // A kubelet that has restarted holds nothing. The call fails then, because its connection has closed.
     const confirmUnused = async (): Promise<unknown> => this.#hold?.kubelet.isRetrying();
     await this.#deps.copies.restore(volumesId, directories, confirmUnused);
+  }
+
+  async restorePodFiles(volumesId: string, uids: readonly string[]): Promise<void> {
+    // Without a hold, the pods are starting already.
+    if (uids.length === 0 || this.#hold === undefined) return;
+    await restorePodDirectories(this.#deps.copies, volumesId, uids, () => this.holdStarts());
   }
 
   async findDelays(expected: NodeExpectations): Promise<NodeDelays> {

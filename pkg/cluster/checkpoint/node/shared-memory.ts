@@ -1,4 +1,4 @@
-/** The files in /dev/shm and the System V objects belong to a pod's sandbox, so they outlive its containers. */
+/** Shared memory, message queues and semaphores belong to a pod's sandbox, so they outlive its containers. */
 import { readlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { attempt, ifMissing } from '../../../base/errors.ts';
@@ -11,19 +11,31 @@ function ipcNamespace(pid: number): string | undefined {
   return attempt(() => readlinkSync(`/proc/${pid}/ns/ipc`));
 }
 
+export function listShmMounts(): readonly string[] {
+  return mountPoints().flatMap(({ path }) => (path.endsWith('/shm') ? [path] : []));
+}
+
+export function findShmMount(shmMounts: readonly string[], sandboxId: string): string | undefined {
+  return shmMounts.find((mount) => mount.includes(`/${sandboxId}/`));
+}
+
+async function removeEntries(directory: string): Promise<void> {
+  for (const name of await readdir(directory, 'buffer').catch(ifMissing([]))) {
+    await removeTree(Buffer.concat([Buffer.from(`${directory}/`), name]));
+  }
+}
+
 /** It skips a sandbox with `hostIPC`, which has neither its own mount nor its own namespace. */
 export async function clearSharedMemory(sandboxIds: readonly string[]): Promise<void> {
-  const mounts = mountPoints().filter(({ path }) => path.endsWith('/shm'));
+  const mounts = listShmMounts();
   const processes = listPodProcesses();
   const namespaces: string[] = [];
   for (const id of sandboxIds) {
-    const mount = mounts.find(({ path }) => path.includes(`/${id}/`));
-    if (mount === undefined) continue;
-    for (const name of await readdir(mount.path, 'buffer').catch(ifMissing([]))) {
-      await removeTree(Buffer.concat([Buffer.from(`${mount.path}/`), name]));
-    }
+    const mount = findShmMount(mounts, id);
+    if (mount !== undefined) await removeEntries(mount);
     const pid = processes.find(({ containerId }) => containerId === id)?.pid;
     if (pid === undefined || [undefined, ipcNamespace(process.pid)].includes(ipcNamespace(pid))) continue;
+    await removeEntries(`/proc/${pid}/root/dev/mqueue`);
     namespaces.push(`/proc/${pid}/ns/ipc`);
   }
   if (namespaces.length === 0) return;

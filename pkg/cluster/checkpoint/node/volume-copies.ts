@@ -1,18 +1,20 @@
 /**
- * In format 1, a node keeps the volumes of a checkpoint in a directory named by the checkpoint's `volumesId`. Its file
- * volumes.json lists their paths, and the copy of the first one is in "0", that of the second in "1", and so on.
+ * A node keeps the volumes of a checkpoint in a directory named by the checkpoint's `volumesId`. Its file
+ * volumes.json lists their paths, and the copy of the first one is in "0", that of the second in "1", and so on. The
+ * directories of pods are among them. Beside them is the list of the node's images for the kubelet.
  */
-import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { removeTree } from '../../../base/files/file-tree.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
+import { imageIdsFile } from '../../../kubelet/contracts/checkpoint-images.ts';
 import { exists } from '../../../kubelet/contracts/directory-entries.ts';
 import { inParallel } from '../../../host/in-parallel.ts';
 import { mustRun } from '../../../host/run-command.ts';
 import { cannotRollBack } from '../contracts.ts';
 import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
-import type { OwnVolumes } from './own-volumes.ts';
+import { overlaps, type OwnVolumes } from './own-volumes.ts';
 import { VolumeCopy } from './volume-copy.ts';
 
 const parallelVolumes = 4;
@@ -52,6 +54,14 @@ export class VolumeCopies {
     await inParallel([...copies.values()], parallelVolumes, (copy) => copy.save(mappedInodes));
   }
 
+  async protectImages(volumesId: string, imageIds: readonly string[]): Promise<void> {
+    await writeFile(path.join(this.#root, volumesId, imageIdsFile), imageIds.join('\n'));
+  }
+
+  async listSaved(volumesId: string): Promise<readonly string[]> {
+    return [...(await this.#open(volumesId)).keys()];
+  }
+
   async sync(volumesId: string): Promise<void> {
     if ((await this.#open(volumesId)).size > 0) await mustRun('sync', ['--file-system', this.#root]);
   }
@@ -65,9 +75,9 @@ export class VolumeCopies {
   /** Returns those of the node's own volumes that have changed or are new. */
   async findChanged(volumesId: string, volumes: OwnVolumes): Promise<readonly string[]> {
     const copies = await this.#open(volumesId);
-    const changed = [...(await onlyExisting(volumes.paths.filter((volume) => !copies.has(volume))))];
+    const isNew = (volume: string): boolean => ![...copies.keys()].some((saved) => overlaps(volume, saved));
+    const changed = [...(await onlyExisting(volumes.paths.filter(isNew)))];
     await inParallel([...copies], parallelVolumes, async ([volume, copy]) => {
-      // Release 2.4.0 also copied directories of the host.
       if (!volumes.includes(volume)) return;
       if (!(await copy.exists())) throw cannotRollBack(`the checkpoint's copy of ${volume} is missing`);
       if (await copy.hasChanged()) changed.push(volume);

@@ -78,7 +78,8 @@ function compare(clean: Listing, current: Listing): VolumeDifference {
   // A removal changes the modification time of the directory.
   const parents = new Set(toRemove.map((name) => path.posix.dirname(name)));
   const toCopy = [...clean].filter(([name, { inode }]) => changedInodes.has(inode) || parents.has(name));
-  return { toRemove, toCopy: toCopy.map(([name]) => name) };
+  // A socket is useless without its process, and the copy need not have it.
+  return { toRemove, toCopy: toCopy.filter(([, { record }]) => !record.startsWith('s')).map(([name]) => name) };
 }
 
 /** Returns undefined if the whole volume has to be replaced. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -27,23 +27,22 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test('format 1 is read and written without loss, in a private file', async () => {
+test('a checkpoint is read and written without loss, in a private file of format 3', async () => {
   const saved = await files.load('first', store);
   expect(saved.entries.get('widgets/a')?.object).toEqual({ size: 9007199254740993n });
   await files.save('second', saved);
-  expect(gunzipSync(readFileSync(file('second'))).toString()).toBe(format1);
+  const [header = '', ...entries] = gunzipSync(readFileSync(file('second')))
+    .toString()
+    .split('\n');
+  expect(JSON.parse(header)).toEqual({ ...saved, version: 3, entries: undefined });
+  expect(entries).toEqual(format1.split('\n').slice(1));
   expect(statSync(file('second')).mode & 0o777).toBe(0o600);
 });
 
-test('a checkpoint that restarts pods has format 2', async () => {
-  await files.save('second', {
-    nodes: [],
-    servedPorts: {},
-    storeFingerprint: '',
-    entries: new Map(),
-    restartPods: true,
-  });
-  expect(await new CheckpointFiles(directory).load('second', store)).toMatchObject({ version: 2, restartPods: true });
+test.each(['"version":1', '"version":2,"restartPods":true'])('a file with %s gets its own time', async (version) => {
+  writeFileSync(file('old'), gzipSync(format1.replace('"version":1', version)));
+  utimesSync(file('old'), 1000, 1000);
+  expect(await files.load('old', store)).toMatchObject({ restartPods: true, takenAtMs: 1_000_000 });
 });
 
 test('a removed checkpoint is gone, and the error lists the others', async () => {
@@ -57,7 +56,7 @@ test.each([
   ['is truncated', gzipSync(format1).subarray(0, -4), 'unexpected end of file'],
   ['is empty', Buffer.alloc(0), 'cannot be read'],
   ['is not compressed', Buffer.from(format1), 'incorrect header check'],
-  ['has a later format', gzipSync(format1.replace('"version":1', '"version":3')), 'format 3, which needs a later'],
+  ['has a later format', gzipSync(format1.replace('"version":1', '"version":4')), 'format 4, which needs a later'],
 ])('a file that %s is rejected, and does not affect the others', async (_, content, message) => {
   writeFileSync(file('damaged'), content);
   await expect(files.load('damaged', store)).rejects.toThrow(message);

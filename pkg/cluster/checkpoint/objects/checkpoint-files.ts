@@ -1,11 +1,9 @@
 /**
- * Format 1 of a checkpoint's objects is the file NAME.jsonl.gz. Its first line is the header. Each other line is an
- * array of a key and its value in Base64. gzip's checksum detects a damaged or truncated file.
- *
- * Format 2 adds `restartPods` to the header. Only such checkpoints use it, because 2.4.0 would ignore the field.
+ * A checkpoint's objects are the file NAME.jsonl.gz. Its first line is the header. Each other line is an array of a key
+ * and its value in Base64. gzip's checksum detects a damaged or truncated file.
  */
 import { createReadStream } from 'node:fs';
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
@@ -18,7 +16,7 @@ import { type CheckpointStorage, type SavedObjects, unknownCheckpointError } fro
 import type { ObjectStore, StoreEntry } from './object-store.ts';
 
 const formatName = 'coxswain-checkpoint';
-const formatVersions = [1, 2];
+const formatVersion = 3;
 const extension = '.jsonl.gz';
 
 interface Header extends Omit<SavedObjects, 'entries'> {
@@ -27,7 +25,7 @@ interface Header extends Omit<SavedObjects, 'entries'> {
 }
 
 function* encodeLines({ entries, ...summary }: SavedObjects): Generator<string> {
-  const header: Header = { format: formatName, version: summary.restartPods === true ? 2 : 1, ...summary };
+  const header: Header = { format: formatName, version: formatVersion, ...summary };
   yield `${JSON.stringify(header)}\n`;
   for (const entry of entries.values()) yield `${JSON.stringify([entry.key, entry.encode().toString('base64')])}\n`;
 }
@@ -53,11 +51,26 @@ async function readHeader(file: string): Promise<Header> {
   throw new Error('it has no header');
 }
 
-async function readObjects(file: string, store: Pick<ObjectStore, 'decode'>): Promise<SavedObjects> {
-  const header = await readHeader(file);
-  if (!formatVersions.includes(header.version)) {
+/**
+ * Formats 1 and 2 lack the time, the image names, and all volumes but those of the default StorageClass. A rollback
+ * leaves alone what a checkpoint has no record of. Format 1 kept only the containers that it had seen, and none of those
+ * outlives an upgrade.
+ */
+async function upgradeHeader(header: Header, file: string): Promise<Header> {
+  if (header.version === formatVersion) return header;
+  if (header.version !== 1 && header.version !== 2) {
     throw new Error(`it has format ${header.version}, which needs a later release of Coxswain`);
   }
+  return {
+    ...header,
+    version: formatVersion,
+    restartPods: true,
+    takenAtMs: (await stat(file)).mtimeMs,
+  };
+}
+
+async function readObjects(file: string, store: Pick<ObjectStore, 'decode'>): Promise<SavedObjects> {
+  const header = await upgradeHeader(await readHeader(file), file);
   const entries = new Map<string, StoreEntry>();
   for await (const line of readLines(file)) {
     if (line.startsWith('{')) continue;

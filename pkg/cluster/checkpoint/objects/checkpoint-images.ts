@@ -15,7 +15,7 @@ function storedObject(entry: StoreEntry): ApiObject | undefined {
   return (parseJsonObject(entry.encode().toString())?.['object'] ?? entry.object) as ApiObject | undefined;
 }
 
-/** Returns the pods and workloads of all checkpoints in a directory. */
+/** Returns the pods and workloads of all checkpoints in a directory. They can name images that no node had yet. */
 export async function checkpointImageUsers(directory: string): Promise<readonly ImageUser[]> {
   const files = new CheckpointFiles(directory);
   const users: ImageUser[] = [];

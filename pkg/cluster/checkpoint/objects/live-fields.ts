@@ -1,11 +1,5 @@
 /** Some fields describe running processes, and not what a test has done. A rollback keeps those up to date. */
-import { formatTime } from '../../../api/meta/time.ts';
-import { attempt } from '../../../base/errors.ts';
 import { ipFamily } from '../../../base/ip-address.ts';
-import { missedTimes } from '../../../controller/cronjob/missed-times.ts';
-import { parseSchedule } from '../../../controller/cronjob/schedule.ts';
-import type { CronJob } from '../../../generated/types/batch-v1.ts';
-import type { Lease } from '../../../generated/types/coordination-v1.ts';
 import type {
   EndpointAddress,
   Endpoints,
@@ -73,22 +67,6 @@ export function restoredNode(saved: Node, live: Node): Node {
       ),
     },
   };
-}
-
-/** Marks the times that have passed as scheduled, so that the controller starts no Job for them. */
-export function withoutMissedRuns(cronJob: CronJob, nowMs: number): CronJob {
-  const { metadata, spec, status } = cronJob;
-  const lastMs = Date.parse(String(status?.lastScheduleTime ?? metadata.creationTimestamp));
-  const missedMs = attempt(() => missedTimes(parseSchedule(spec.schedule, spec.timeZone), lastMs, nowMs).latestMs);
-  return missedMs === undefined
-    ? cronJob
-    : { ...cronJob, status: { ...status, lastScheduleTime: formatTime(missedMs) } };
-}
-
-/** Leader election libraries use the host name as the identity, or as its beginning. */
-export function isHeldBy(lease: Lease | undefined, hostNames: readonly string[]): boolean {
-  const holder = lease?.spec?.holderIdentity;
-  return hostNames.some((name) => holder === name || holder?.startsWith(`${name}_`) || holder?.startsWith(`${name}-`));
 }
 
 /** Returns the present address of an endpoint, or none if its pod is not running. */

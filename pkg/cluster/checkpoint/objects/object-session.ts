@@ -7,6 +7,7 @@ import { keyOf } from '../../../client/resource.ts';
 import { rulesVersion } from '../../../proxy/rules-version.ts';
 import {
   cannotRestartPods,
+  type CheckpointPlan,
   type CheckpointSummary,
   type NodeExpectations,
   type NodeInspection,
@@ -17,11 +18,13 @@ import {
 } from '../contracts.ts';
 import type { CheckpointStorage, SavedObjects } from './checkpoint-storage.ts';
 import { isInDiscovery } from './discovery.ts';
+import { withoutElapsedTime } from './elapsed-time.ts';
 import { collections, type ObjectStore, type StoreChange, type StoreEntries } from './object-store.ts';
-import { podsByUid, type PodsByUid, startingPods } from './plan-pods.ts';
+import { planCheckpoint, volumeCollections } from './plan-checkpoint.ts';
+import { isRestarted, podsByUid, type PodsByUid, startingPods, uidsOf } from './plan-pods.ts';
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
-import { isAddOn } from './pod-roles.ts';
-import { directoriesShowing, listVolumeDirectories } from './pod-volumes.ts';
+import { configuresItsNetwork, isAddOn } from './pod-roles.ts';
+import { directoriesShowing } from './pod-volumes.ts';
 import { comparedCollections, requireReadable, requireSameCluster } from './preconditions.ts';
 import {
   describeObject,
@@ -32,6 +35,7 @@ import {
   replicatedCollections,
   requireNoFailedPod,
 } from './readiness.ts';
+import { listVolumeDirectories } from './volume-directories.ts';
 
 export interface ObjectSessionDependencies {
   readonly store: ObjectStore;
@@ -44,7 +48,7 @@ export interface ObjectSessionDependencies {
 export class ObjectSession implements ObjectCalls {
   readonly #deps: ObjectSessionDependencies;
   readonly #startedMs: number;
-  #captured: StoreEntries | undefined;
+  #captured: Pick<SavedObjects, 'entries' | 'takenAtMs'> | undefined;
   #selected: SavedObjects | undefined;
   #lastPlan: RollbackPlan | undefined;
   /** The pods at the last check of readiness. */
@@ -66,21 +70,21 @@ export class ObjectSession implements ObjectCalls {
     return must(this.#lastPlan, 'a rollback makes a plan before it writes');
   }
 
-  async listVolumes(): Promise<readonly VolumeDirectory[]> {
-    const live = await this.#deps.store.read([collections.pods, collections.volumes]);
-    return [live, this.#selected?.entries ?? new Map()].flatMap(listVolumeDirectories);
+  async planCheckpoint(restartPods: boolean): Promise<CheckpointPlan> {
+    return planCheckpoint(await this.#deps.store.read(volumeCollections), restartPods);
   }
 
   async capture(): Promise<void> {
-    this.#captured = await this.#deps.store.read();
-    requireReadable(this.#captured);
+    const { store, clock } = this.#deps;
+    this.#captured = { takenAtMs: clock.nowMs(), entries: await store.read() };
+    requireReadable(this.#captured.entries);
   }
 
-  commit(name: string, summary: CheckpointSummary): Promise<void> {
+  commit(name: string, summary: Omit<CheckpointSummary, 'takenAtMs'>): Promise<void> {
     const { checkpoints, store } = this.#deps;
-    const entries = must(this.#captured, 'a checkpoint captures the objects first');
-    const servedPorts = onlyServedPorts(summary.servedPorts, entries);
-    return checkpoints.save(name, { ...summary, servedPorts, storeFingerprint: store.fingerprint, entries });
+    const captured = must(this.#captured, 'a checkpoint captures the objects first');
+    const servedPorts = onlyServedPorts(summary.servedPorts, captured.entries);
+    return checkpoints.save(name, { ...summary, ...captured, servedPorts, storeFingerprint: store.fingerprint });
   }
 
   remove(name: string): Promise<void> {
@@ -92,18 +96,29 @@ export class ObjectSession implements ObjectCalls {
   }
 
   async select(name: string, nodes: readonly string[]): Promise<CheckpointSummary> {
-    const { checkpoints, store } = this.#deps;
+    const { checkpoints, store, clock } = this.#deps;
     const saved = await checkpoints.load(name, store);
     const entries = await store.read(comparedCollections);
     requireSameCluster(saved, { nodes, storeFingerprint: store.fingerprint, entries });
-    this.#selected = saved;
-    return { volumesId: saved.volumesId, nodes, servedPorts: saved.servedPorts };
+    const { restartPods, takenAtMs, volumesId, servedPorts } = saved;
+    this.#selected = { ...saved, entries: withoutElapsedTime(saved.entries, takenAtMs, clock.nowMs()) };
+    return { restartPods, takenAtMs, volumesId, nodes, servedPorts };
+  }
+
+  async listVolumes(): Promise<readonly VolumeDirectory[]> {
+    const { entries: saved, restartPods } = this.#checkpoint;
+    const live = await this.#deps.store.read([collections.pods, collections.volumes, collections.namespaces]);
+    // Only the labels of the checkpoint count.
+    const liveVolumes = listVolumeDirectories(live, restartPods).map((volume) => ({ ...volume, isExcluded: false }));
+    return [...liveVolumes, ...listVolumeDirectories(saved, restartPods)];
   }
 
   async plan(inspections: readonly NodeInspection[]): Promise<PlanSummary> {
-    const { entries: saved, restartPods = false } = this.#checkpoint;
-    const unheld = inspections.find(({ isHeld }) => isHeld !== true);
-    if (restartPods && unheld !== undefined) throw cannotRestartPods(unheld.node);
+    const { entries: saved, restartPods } = this.#checkpoint;
+    const unheld = inspections.find(({ isHeld }) => !isHeld);
+    if (unheld !== undefined && [...podsByUid(saved).values()].some((pod) => isRestarted(pod, saved, restartPods))) {
+      throw cannotRestartPods(unheld.node);
+    }
     const { store, clock } = this.#deps;
     const live = await store.read();
     const previous = this.#lastPlan;
@@ -132,12 +147,17 @@ export class ObjectSession implements ObjectCalls {
   async startPods(): Promise<StartSummary> {
     await this.#deps.store.trimHistory?.();
     await this.#createReturningPods();
-    const starting = startingPods(this.#plan);
-    const awaited = [...podsByUid(this.#checkpoint.entries)].filter(
-      ([uid, pod]) => starting.has(uid) && isPodReady(pod),
-    );
+    const { entries: saved, restartPods } = this.#checkpoint;
+    const startingUids = startingPods(this.#plan);
+    const starting = [...podsByUid(saved).values()].filter(({ metadata }) => startingUids.has(metadata.uid));
+    const reusable = starting.filter((pod) => isRestarted(pod, saved, restartPods) && !configuresItsNetwork(pod));
     const kept = [...this.#plan.survivors.values()].filter((pod) => pod.status?.phase === 'Running' && !isAddOn(pod));
-    return { awaitedPods: awaited.map(([uid]) => uid), keptPods: kept.map(keyOf).sort() };
+    return {
+      startingPods: uidsOf(starting),
+      awaitedPods: uidsOf(starting.filter(isPodReady)),
+      reusablePods: uidsOf(reusable),
+      keptPods: kept.map(keyOf).sort(),
+    };
   }
 
   async #createReturningPods(): Promise<void> {
@@ -155,7 +175,7 @@ export class ObjectSession implements ObjectCalls {
     const saved = this.#checkpoint.entries;
     const pods = await store.read([collections.pods]);
     this.#livePods = podsByUid(pods);
-    if (this.#checkpoint.restartPods === true) requireNoFailedPod(saved, pods);
+    requireNoFailedPod(saved, pods);
     const unreadyPods = listUnreadyPods(saved, pods);
     if (unreadyPods.length > 0) return unreadyPods;
     const ownerCollections = startingPods(this.#plan).size > 0 ? replicatedCollections : [];

@@ -49,12 +49,14 @@ export const collections = {
   endpoints: 'services/endpoints/',
   endpointSlices: 'endpointslices/',
   volumes: 'persistentvolumes/',
+  claims: 'persistentvolumeclaims/',
   configMaps: 'configmaps/',
   secrets: 'secrets/',
   deployments: 'deployments/',
   replicaSets: 'replicasets/',
   statefulSets: 'statefulsets/',
   daemonSets: 'daemonsets/',
+  jobs: 'jobs/',
   cronJobs: 'cronjobs/',
   definitions: 'apiextensions.k8s.io/customresourcedefinitions/',
   apiServices: 'apiregistration.k8s.io/apiservices/',
@@ -67,6 +69,14 @@ export function entriesIn(entries: StoreEntries, collection: string): readonly S
 /** Returns the objects of a collection, without those that are encrypted. */
 export function objectsIn<T>(entries: StoreEntries, collection: string): readonly T[] {
   return entriesIn(entries, collection).flatMap(({ object }) => (object === undefined ? [] : [object as T]));
+}
+
+/** Returns the entry with a changed object. An encrypted one stays as it is. */
+export function edit<T>(entry: StoreEntry | undefined, change: (object: T) => T): StoreEntry | undefined {
+  const object = typedObject<T>(entry);
+  if (object === undefined) return entry;
+  const changed = change(object);
+  return changed === object ? entry : entry?.withObject(changed as JsonObject);
 }
 
 /** Returns the object of an entry whose key tells its type. */

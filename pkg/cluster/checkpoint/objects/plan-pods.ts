@@ -1,6 +1,5 @@
-/** Decides which pods keep running through a rollback, which ones end, and which ones start again. */
+/** Decides how each pod returns to the checkpoint. */
 import {
-  isCriticalPod,
   isMirrorPod,
   isPodActive,
   isPodReady,
@@ -15,7 +14,7 @@ import { isKubeletCondition } from '../../../kubelet/pod/conditions.ts';
 import { statusBeforeStart } from '../../../kubelet/pod/container-status.ts';
 import type { NodeInspection } from '../contracts.ts';
 import { collections, objectsIn, type ObjectStore, type StoreEntries } from './object-store.ts';
-import { configuresItsNetwork, isAddOn, isLabeledToKeepRunning, isNodePlugin, isStatelessAddOn } from './pod-roles.ts';
+import { configuresItsNetwork, isNodePlugin, keepsRunning } from './pod-roles.ts';
 import { findPodsUsing } from './pod-volumes.ts';
 
 export type PodsByUid = ReadonlyMap<string, Persisted<Pod>>;
@@ -32,7 +31,7 @@ export interface PlanInput {
 }
 
 export interface PodPlan {
-  /** The pods that keep running, as they are now. */
+  /** The pods that keep running or have no processes, as they are now. */
   readonly survivors: PodsByUid;
   /** The pods that start again in their sandboxes, as they are until then. */
   readonly restarting: PodsByUid;
@@ -47,50 +46,28 @@ export function podsByUid(entries: StoreEntries): PodsByUid {
   return new Map(pods.map((pod) => [pod.metadata.uid, pod]));
 }
 
+export function uidsOf(pods: readonly Persisted<Pod>[]): readonly string[] {
+  return pods.map(({ metadata }) => metadata.uid);
+}
+
 /** Returns the pods that start again, in either way. */
 export function startingPods({ restarting, returning }: PodPlan): PodsByUid {
   return new Map([...restarting, ...returning]);
 }
 
-/** Returns the IDs without the name of the runtime. */
-function containerIds({ status }: Pod): readonly string[] {
-  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
-  const statuses = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
-  return statuses.flatMap(({ containerID }) => containerID?.replace(/^.*:\/\//, '') ?? []);
-}
-
-/** The node can have a container that the status does not show yet. */
-function hasNewContainers(saved: Pod, live: Persisted<Pod>, inspections: readonly NodeInspection[]): boolean {
-  const { runningContainers = {} } = inspections.find(({ node }) => node === live.spec.nodeName) ?? {};
-  const runningIds = Object.keys(runningContainers).filter((id) => runningContainers[id] === live.metadata.uid);
-  const savedIds = containerIds(saved);
-  return [...containerIds(live), ...runningIds].some((id) => !savedIds.includes(id));
-}
-
-/** An interrupted rollback may have killed them just now. */
-function hasLostContainers(pod: Persisted<Pod>, inspections: readonly NodeInspection[]): boolean {
-  const inspection = inspections.find(({ node }) => node === pod.spec.nodeName);
-  return isPodReady(pod) && inspection?.runningPods.includes(pod.metadata.uid) === false;
-}
-
-/** Whether the processes of a pod that is otherwise unchanged have to be replaced. */
-function needsNewProcesses(saved: Pod, live: Persisted<Pod>, input: PlanInput): boolean {
-  if (!isPodScheduled(saved) || isStatelessAddOn(saved)) return false;
-  if (input.restartPods && !isAddOn(saved) && !isLabeledToKeepRunning(saved, input.saved)) return true;
-  if (isCriticalPod(saved) && isNodePlugin(saved)) return false;
-  // A later process may have read a test's configuration, or have registered itself in objects that now go back.
-  return hasNewContainers(saved, live, input.inspections);
-}
-
-function canSurvive(saved: Pod, live: Persisted<Pod>, input: PlanInput): boolean {
-  const { inspections, previous } = input;
+/** Whether a test has left the pod as it was, apart from the memory and the files of its containers. */
+function isUndisturbed(saved: Pod, live: Persisted<Pod>, { previous }: PlanInput): boolean {
   if (previous?.restarting.has(live.metadata.uid) === true) return false;
   if (isPodTerminating(live) !== isPodTerminating(saved) || !sameTyped(saved.spec, live.spec)) return false;
-  if (isPodTerminal(saved) || isPodTerminating(saved)) return true;
-  if (isPodTerminal(live) || hasLostContainers(live, inspections)) return false;
+  if (!isPodActive(saved)) return true;
   // In a later pass, a pod can be unready only because the rollback has killed a pod that it depends on.
-  if (previous === undefined && isPodReady(saved) && !isPodReady(live)) return false;
-  return !needsNewProcesses(saved, live, input);
+  const hasBecomeUnready = previous === undefined && isPodReady(saved) && !isPodReady(live);
+  return !isPodTerminal(live) && !hasBecomeUnready;
+}
+
+/** Whether a checkpoint shuts the pod down, and each rollback starts it again. */
+export function isRestarted(pod: Pod, entries: StoreEntries, restartPods: boolean): boolean {
+  return isPodScheduled(pod) && isPodActive(pod) && !keepsRunning(pod, entries, restartPods);
 }
 
 /** Returns what a sandbox and its cgroup depend on, and a test can change. */
@@ -99,7 +76,8 @@ function sandboxSettings({ spec }: Pod): object {
   return { node: spec.nodeName, pod: spec.resources, containers: containers.map(({ resources }) => resources) };
 }
 
-function canKeepSandbox(saved: Pod, live: Pod): boolean {
+function canKeepSandbox(saved: Pod, live: Persisted<Pod>, { inspections }: PlanInput): boolean {
+  if (!inspections.some(({ unchangedSandboxes }) => unchangedSandboxes.includes(live.metadata.uid))) return false;
   if (![saved, live].every((pod) => isPodScheduled(pod) && isPodActive(pod))) return false;
   return sameTyped(sandboxSettings(saved), sandboxSettings(live)) && !configuresItsNetwork(live);
 }
@@ -151,20 +129,20 @@ function classifyPods(input: PlanInput, sparesPlugins: boolean): PodPlan {
   const survivors = new Map<string, Persisted<Pod>>();
   const restarting = new Map<string, Persisted<Pod>>();
   const returning = new Map<string, Persisted<Pod>>();
-  const keepsRunning = (saved: Pod, live: Persisted<Pod>): boolean => {
+  const survives = (saved: Pod, live: Persisted<Pod>): boolean => {
     if (!isPodTerminal(saved) && withChangedVolume.has(live.metadata.uid)) return false;
     // The scheduler would give a pending pod the place of one that is about to return.
     if (!isPodScheduled(saved) && returning.size > 0) return false;
     if (sparesPlugins && isWorkingPlugin(saved, live)) return true;
-    return canSurvive(saved, live, input);
+    return !isRestarted(saved, input.saved, input.restartPods) && isUndisturbed(saved, live, input);
   };
   const savedPods = [...podsByUid(input.saved).values()].filter((pod) => !wasAboutToVanish(pod));
   for (const saved of [...savedPods.filter(isPodScheduled), ...savedPods.filter((pod) => !isPodScheduled(pod))]) {
     const { uid } = saved.metadata;
     const live = livePods.get(uid);
-    if (live !== undefined && keepsRunning(saved, live)) {
+    if (live !== undefined && survives(saved, live)) {
       survivors.set(uid, live);
-    } else if (live !== undefined && input.restartPods && canKeepSandbox(saved, live)) {
+    } else if (live !== undefined && canKeepSandbox(saved, live, input)) {
       restarting.set(uid, beforeRestart(saved, live));
     } else {
       returning.set(uid, beforeStart(saved));

@@ -1,29 +1,22 @@
 /** The kinds of pods that a rollback treats differently. */
-import type { Namespace, Pod } from '../../../generated/types/core-v1.ts';
+import type { Namespace, Pod, SecurityContext } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { keepRunningLabel } from '../contracts.ts';
 import { collections, type StoreEntries, typedObject } from './object-store.ts';
 
-const keepRunningLabel = 'coxswain.io/keep-running';
 const addOnNamespaces = ['kube-system', 'local-path-storage'];
 /** These add-ons have upstream's manifests, which do not name the command `coxswain`. */
 const upstreamAddOns = ['kube-dns', 'kube-proxy'];
 const pluginDirectories = [kubeletRoot, '/etc/cni', '/opt/cni'];
-
-function hasInCommand({ spec }: Pod, word: string): boolean {
-  return spec.containers.some(({ command }) => command?.includes(word));
-}
+const networkCapabilities = /^((CAP_)?(NET_ADMIN|SYS_ADMIN|BPF)|ALL)$/i;
 
 /** Whether the pod is one of Coxswain's own. Users also put their pods into kube-system, and make them critical. */
 export function isAddOn(pod: Pod): boolean {
   const { namespace = '', labels } = pod.metadata;
   if (!addOnNamespaces.includes(namespace)) return false;
-  return hasInCommand(pod, 'coxswain') || upstreamAddOns.includes(labels?.['k8s-app'] ?? '');
-}
-
-/** Any process of such a pod fits the checkpoint's objects. The VPA registers a new certificate at each start. */
-export function isStatelessAddOn(pod: Pod): boolean {
-  return isAddOn(pod) && !hasInCommand(pod, 'vpa');
+  const runsCoxswain = pod.spec.containers.some(({ command }) => command?.includes('coxswain'));
+  return runsCoxswain || upstreamAddOns.includes(labels?.['k8s-app'] ?? '');
 }
 
 /** Whether the kubelet may need the pod in order to remove others, as it does a CSI driver or a network plugin. */
@@ -32,15 +25,20 @@ export function isNodePlugin({ spec }: Pod): boolean {
   return hostPaths.some((path) => pluginDirectories.some((directory) => isAtOrBelow(path, directory)));
 }
 
-/** The label of a pod overrides that of its namespace. */
-export function isLabeledToKeepRunning({ metadata }: Pod, entries: StoreEntries): boolean {
-  const namespace = typedObject<Namespace>(entries.get(`${collections.namespaces}${metadata.namespace}`));
-  return (metadata.labels?.[keepRunningLabel] ?? namespace?.metadata.labels?.[keepRunningLabel]) === 'true';
+/** Whether a pod is exempt from restarts. Its own label overrides that of its namespace. */
+export function keepsRunning(pod: Pod, entries: StoreEntries, restartPods: boolean): boolean {
+  if (!restartPods || isAddOn(pod)) return true;
+  const { labels, namespace: name } = pod.metadata;
+  const namespace = typedObject<Namespace>(entries.get(`${collections.namespaces}${name}`));
+  return (labels?.[keepRunningLabel] ?? namespace?.metadata.labels?.[keepRunningLabel]) === 'true';
 }
 
-/** Such a pod leaves routes and packet rules in its sandbox, and can fail if it finds them there at its start. */
+function canConfigureNetwork({ privileged, capabilities }: SecurityContext = {}): boolean {
+  return privileged === true || (capabilities?.add ?? []).some((name) => networkCapabilities.test(name));
+}
+
+/** Such a pod can leave routes and packet rules in its sandbox, and can fail if it finds them there at its start. */
 export function configuresItsNetwork({ spec }: Pod): boolean {
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
-  const capabilities = containers.flatMap(({ securityContext }) => securityContext?.capabilities?.add ?? []);
-  return spec.hostNetwork !== true && capabilities.some((name) => /^((CAP_)?NET_ADMIN|ALL)$/i.test(name));
+  return spec.hostNetwork !== true && containers.some(({ securityContext }) => canConfigureNetwork(securityContext));
 }

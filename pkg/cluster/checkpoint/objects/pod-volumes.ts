@@ -1,30 +1,43 @@
 /** Finds the directories that the volumes of pods have on their nodes. */
-import { provisionedBy } from '../../../api/claim-directories.ts';
+import { posix } from 'node:path';
 import type { Persisted } from '../../../client/resource.ts';
 import type { PersistentVolume, Pod, Volume } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
-import type { VolumeDirectory } from '../contracts.ts';
-import { isVolumeDirectory } from '../node/volume-roots.ts';
 import { collections, objectsIn, type StoreEntries } from './object-store.ts';
 
-function nodePath({ spec }: PersistentVolume): string | undefined {
-  return spec.local?.path ?? spec.hostPath?.path;
+export function normalizedPath(file: string): string {
+  return posix.resolve('/', file);
+}
+
+export function nodePath({ spec }: PersistentVolume): string | undefined {
+  const file = spec.local?.path ?? spec.hostPath?.path;
+  return file === undefined ? undefined : normalizedPath(file);
+}
+
+/** Returns NAMESPACE/NAME of the volume's claim. */
+export function claimKey({ spec }: PersistentVolume): string {
+  return `${spec.claimRef?.namespace}/${spec.claimRef?.name}`;
+}
+
+export function claimKeys({ metadata, spec }: Pod): readonly string[] {
+  return (spec.volumes ?? []).flatMap(({ name, ephemeral, persistentVolumeClaim }) => {
+    const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata.name}-${name}`;
+    return claim === undefined ? [] : [`${metadata.namespace}/${claim}`];
+  });
 }
 
 /** Returns the paths of the nodes that pods mount, through a claim or as a hostPath volume. */
-function listMountedPaths(entries: StoreEntries): readonly { readonly uid: string; readonly path: string }[] {
+export function listMountedPaths(entries: StoreEntries): readonly { readonly uid: string; readonly path: string }[] {
   const pathsByClaim = new Map<string, readonly string[]>();
   for (const volume of objectsIn<PersistentVolume>(entries, collections.volumes)) {
-    const claim = `${volume.spec.claimRef?.namespace}/${volume.spec.claimRef?.name}`;
+    const claim = claimKey(volume);
     pathsByClaim.set(claim, (pathsByClaim.get(claim) ?? []).concat(nodePath(volume) ?? []));
   }
-  return objectsIn<Persisted<Pod>>(entries, collections.pods).flatMap(({ metadata, spec }) => {
-    const paths = (spec.volumes ?? []).flatMap(({ name, ephemeral, persistentVolumeClaim, hostPath }) => {
-      const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata.name}-${name}`;
-      return (claim === undefined ? hostPath?.path : pathsByClaim.get(`${metadata.namespace}/${claim}`)) ?? [];
-    });
-    return paths.map((path) => ({ uid: metadata.uid, path }));
+  return objectsIn<Persisted<Pod>>(entries, collections.pods).flatMap((pod) => {
+    const hostPaths = (pod.spec.volumes ?? []).flatMap(({ hostPath }) => hostPath?.path ?? []).map(normalizedPath);
+    const paths = [...claimKeys(pod).flatMap((claim) => pathsByClaim.get(claim) ?? []), ...hostPaths];
+    return paths.map((path) => ({ uid: pod.metadata.uid, path }));
   });
 }
 
@@ -34,29 +47,6 @@ export function findPodsUsing(directories: readonly string[], entries: StoreEntr
   return mounts
     .filter(({ path }) => directories.some((directory) => isAtOrBelow(path, directory)))
     .map(({ uid }) => uid);
-}
-
-/**
- * A provisioner names a directory after the UID of its claim. A volume that was exported from another cluster has such
- * a name too, but is never bound to a claim with that UID.
- */
-function provisioningTimeMs({ metadata, spec, status }: PersistentVolume, path: string): number | undefined {
-  const isProvisioned =
-    metadata.annotations?.[provisionedBy] !== undefined && path.includes(`/pvc-${spec.claimRef?.uid}`);
-  return isProvisioned && status?.phase === 'Bound' ? Date.parse(String(metadata.creationTimestamp)) : undefined;
-}
-
-export function listVolumeDirectories(entries: StoreEntries): readonly VolumeDirectory[] {
-  const mounts = listMountedPaths(entries);
-  return objectsIn<PersistentVolume>(entries, collections.volumes).flatMap((volume) => {
-    const { spec } = volume;
-    const path = nodePath(volume);
-    const term = spec.nodeAffinity?.required?.nodeSelectorTerms[0];
-    const node = (term?.matchExpressions ?? term?.matchFields)?.[0]?.values?.[0];
-    if (path === undefined || node === undefined || !isVolumeDirectory(path)) return [];
-    const pods = mounts.filter((mount) => isAtOrBelow(mount.path, path)).map(({ uid }) => uid);
-    return [{ node, path, provisionedAtMs: provisioningTimeMs(volume, path), pods }];
-  });
 }
 
 /** Returns the keys of the ConfigMaps and Secrets that a volume shows. */

@@ -1,21 +1,12 @@
 import { isMirrorPod } from '../../../api/pod.ts';
-import type { JsonObject } from '../../../base/json.ts';
-import { sameJsonExcept } from '../../../base/same-json.ts';
 import type { Persisted } from '../../../client/resource.ts';
-import type { CronJob } from '../../../generated/types/batch-v1.ts';
 import type { Lease } from '../../../generated/types/coordination-v1.ts';
 import type { Endpoints, Node, Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import {
-  isHeldBy,
-  restoredEndpoints,
-  restoredEndpointSlice,
-  restoredNode,
-  restoredPod,
-  withoutMissedRuns,
-} from './live-fields.ts';
-import { collections, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
-import { type PlanInput, type PodPlan, type PodsByUid, startingPods } from './plan-pods.ts';
+import { LeaseHolders } from './lease-holders.ts';
+import { restoredEndpoints, restoredEndpointSlice, restoredNode, restoredPod } from './live-fields.ts';
+import { collections, edit, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
+import type { PlanInput, PodPlan } from './plan-pods.ts';
 
 /** The keys with which API servers announce themselves. */
 const apiServerKeys = [
@@ -26,30 +17,19 @@ const apiServerKeys = [
 
 const systemAccounts = 'serviceaccounts/kube-system/';
 
-function podNames(pods: PodsByUid): readonly string[] {
-  return [...pods.values()].map(({ metadata }) => metadata.name);
-}
-
-function edit<T>(entry: StoreEntry | undefined, change: (object: T) => T): StoreEntry | undefined {
-  const object = typedObject<T>(entry);
-  return object === undefined ? entry : entry?.withObject(change(object) as JsonObject);
-}
-
 /** Says what each key must hold after a pass of a rollback. The returning pods are absent until the end. */
 export class WantedObjects {
   readonly #saved: StoreEntries;
   readonly #live: StoreEntries;
   readonly #pods: PodPlan;
   readonly #nodes: readonly string[];
-  readonly #restartPods: boolean;
-  readonly #nowMs: number;
-  constructor({ saved, live, inspections, restartPods }: PlanInput, pods: PodPlan, nowMs: number) {
-    this.#restartPods = restartPods;
-    this.#nowMs = nowMs;
+  readonly #leaseHolders: LeaseHolders;
+  constructor({ saved, live, inspections }: PlanInput, pods: PodPlan, nowMs: number) {
     this.#saved = saved;
     this.#live = live;
     this.#pods = pods;
     this.#nodes = inspections.map(({ node }) => node);
+    this.#leaseHolders = new LeaseHolders(pods, this.#nodes, nowMs);
   }
 
   get(key: string): StoreEntry | undefined {
@@ -57,8 +37,6 @@ export class WantedObjects {
     const live = this.#live.get(key);
     if (apiServerKeys.some((pattern) => pattern.test(key))) return live;
     if (this.#isControllerAccount(key)) return live ?? saved;
-    // Events expire, so none is created again.
-    if (key.startsWith(collections.events)) return saved && live;
     if (key.startsWith(collections.pods)) return this.#pod(saved, live);
     if (key.startsWith(collections.nodes)) return this.#node(saved, live);
     if (key.startsWith(collections.leases)) return this.#lease(saved, live);
@@ -71,9 +49,6 @@ export class WantedObjects {
     if (key.startsWith(collections.endpoints)) {
       const pods = this.#podsBehind(key.slice(collections.endpoints.length));
       return edit<Endpoints>(saved, (endpoints) => restoredEndpoints(endpoints, pods));
-    }
-    if (this.#restartPods && key.startsWith(collections.cronJobs)) {
-      return edit<CronJob>(saved, (cronJob) => withoutMissedRuns(cronJob, this.#nowMs));
     }
     return saved;
   }
@@ -108,17 +83,10 @@ export class WantedObjects {
   }
 
   #lease(saved: StoreEntry | undefined, live: StoreEntry | undefined): StoreEntry | undefined {
-    const savedLease = typedObject<Lease>(saved);
     const liveLease = typedObject<Lease>(live);
     const hasNamespace = this.#saved.has(`${collections.namespaces}${liveLease?.metadata.namespace}`);
     // A leader that loses its Lease exits.
-    if (hasNamespace && isHeldBy(liveLease, [...this.#nodes, ...podNames(this.#pods.survivors)])) return live;
-    // A pod that starts again has a new identity, and would wait for its own Lease to expire.
-    if (isHeldBy(savedLease, podNames(startingPods(this.#pods)))) {
-      return edit<Lease>(saved, (lease) => ({ ...lease, spec: { ...lease.spec, holderIdentity: '' } }));
-    }
-    const liveSpec = liveLease?.spec;
-    if (liveSpec === undefined || !sameJsonExcept(liveSpec, savedLease?.spec ?? {}, 'renewTime')) return saved;
-    return edit<Lease>(saved, (lease) => ({ ...lease, spec: liveSpec }));
+    if (hasNamespace && this.#leaseHolders.lasts(liveLease)) return live;
+    return edit<Lease>(saved, (lease) => this.#leaseHolders.restoredLease(lease, liveLease));
   }
 }

@@ -70,9 +70,8 @@ test('the shop changes a price', async () => {
 });
 
 test('the shop numbers a new order, and writes its receipt', async () => {
-  // PostgreSQL starts as after a crash, and skips the 32 numbers that it had reserved.
-  expect(await post('/orders', { product: 'coffee' })).toEqual({ id: 34, product: 'coffee' });
-  expect(await exec('deployment/web', 'ls', '/receipts')).toBe('coffee.txt');
+  expect(await post('/orders', { product: 'coffee' })).toEqual({ id: 2, product: 'coffee' });
+  expect(await exec('deployment/web', 'ls', '/receipts')).toBe('coffee.txt\ntea.txt');
 });
 
 test('the shop lists the orders, and logs no error', async () => {

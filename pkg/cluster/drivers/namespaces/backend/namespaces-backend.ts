@@ -19,6 +19,8 @@ import { requireMountSources, withoutGonePaths, type UsableSettings } from '../.
 import { stepRunner } from '../../../../host/step-runner.ts';
 import type { ImageManager, RemovedImage } from '../../../../images/image-manager.ts';
 import type { ImageSource } from '../../../../images/sources/image-source.ts';
+import { CheckpointImages } from '../../../../images/retention/checkpoint-images.ts';
+import { imagePlaces } from '../../../../images/store/cluster-images.ts';
 import type { ListedImage } from '../../../../images/list-images.ts';
 import type { LoadedImage } from '../../../../images/load-images.ts';
 import type { PrunedImages } from '../../../../images/retention/unused-images.ts';
@@ -205,7 +207,9 @@ export class NamespacesBackend implements ClusterBackend {
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {
     const nodes = this.driver.nodes();
     if (action.startsWith('take') && !nodes.some((node) => node.isPaused)) await finishClusterSetup(this.#options);
-    await runCheckpointAction(nodes, action, name, this.#context.host.progress);
+    const places = imagePlaces(this.#context.stateDirectory);
+    const images = new CheckpointImages(places, (restoration) => this.images.restoreNames(restoration));
+    await runCheckpointAction({ nodes, images }, action, name, this.#context.host.progress);
   }
 
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {

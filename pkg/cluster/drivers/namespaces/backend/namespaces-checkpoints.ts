@@ -2,9 +2,8 @@ import { advice, coxswain } from '../../../../base/advice.ts';
 import { must } from '../../../../base/assert.ts';
 import { SystemClock } from '../../../../base/clock.ts';
 import { AgentClient } from '../../../checkpoint/agent/agent-client.ts';
-import { adaptOlderAgent, lacksKubeletCalls } from '../../../checkpoint/agent/older-agent.ts';
 import { agentSocket } from '../../../checkpoint/agent/protocol.ts';
-import type { CheckpointAction, ClusterAgents, NodeCalls } from '../../../checkpoint/contracts.ts';
+import type { CheckpointAction, ClusterAgents } from '../../../checkpoint/contracts.ts';
 import { rollBack } from '../../../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../../../checkpoint/take-checkpoint.ts';
 import { controlSocket } from '../../../../cluster-model/config/quick-node.ts';
@@ -21,6 +20,10 @@ const agentLog = '/var/log/checkpoint-agent.log';
 /** The agent's shell creates this file when the agent has exited. */
 const agentExitFile = '/run/checkpoint-agent.exited';
 const agentStartMs = 60_000;
+
+interface CheckpointTarget extends Pick<ClusterAgents, 'images'> {
+  readonly nodes: readonly NamespaceNode[];
+}
 
 function connectToAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
   return AgentClient.connect(node.pathFromHere(agentSocket), hostnameOfNode(node));
@@ -45,27 +48,22 @@ async function openSession(node: NamespaceNode): Promise<AgentClient> {
   if (client !== undefined) return client;
   throw new ClusterError(
     'not-up',
-    `${name} does not serve checkpoints: it may be running a release that lacks them`,
-    hasBuiltInAgent
-      ? advice`run ${coxswain('stop')} and ${coxswain('start')}`
-      : advice`run ${coxswain('upgrade')}, or read ${agentLog} on it`,
+    `${name} does not serve checkpoints`,
+    hasBuiltInAgent ? advice`run ${coxswain('stop')} and ${coxswain('start')}` : `read ${agentLog} on it`,
   );
 }
 
 async function withAgents(
-  nodes: readonly NamespaceNode[],
+  { nodes, images }: CheckpointTarget,
   use: (agents: ClusterAgents) => Promise<void>,
 ): Promise<void> {
   const clients = new Map<NamespaceNode, AgentClient>();
   try {
     await finishAll(nodes.map(async (node) => clients.set(node, await openSession(node))));
-    const nodeCalls = new Map<string, NodeCalls>();
-    for (const [node, { node: calls }] of clients) {
-      nodeCalls.set(hostnameOfNode(node), (await lacksKubeletCalls(calls)) ? adaptOlderAgent(calls) : calls);
-    }
     await use({
       objects: must(nodes[0] && clients.get(nodes[0]), 'a running cluster has a node').objects,
-      nodes: nodeCalls,
+      images,
+      nodes: new Map([...clients].map(([node, client]) => [hostnameOfNode(node), client.node])),
     });
   } finally {
     for (const client of clients.values()) client.close();
@@ -73,7 +71,7 @@ async function withAgents(
 }
 
 export function runCheckpointAction(
-  nodes: readonly NamespaceNode[],
+  cluster: CheckpointTarget,
   action: CheckpointAction,
   name: string,
   progress: Progress,
@@ -82,19 +80,21 @@ export function runCheckpointAction(
   switch (action) {
     case 'take':
     case 'take and keep pods':
-      return progress.loggedPhase('checkpoint taken', (detail) => {
-        detail('copying objects and volumes');
-        return withAgents(nodes, (agents) =>
+      return progress.loggedPhase('checkpoint taken', (detail) =>
+        withAgents(cluster, (agents) =>
           takeCheckpoint(agents, name, { ...options, progress: detail, restartPods: action === 'take' }),
-        );
-      });
+        ),
+      );
     case 'roll back':
+    case 'roll back and keep new images':
       return progress.loggedPhase('rolled back', (detail) =>
-        withAgents(nodes, (agents) => rollBack(agents, name, { ...options, progress: detail })),
+        withAgents(cluster, (agents) =>
+          rollBack(agents, name, { ...options, progress: detail, keepsNewImages: action !== 'roll back' }),
+        ),
       );
     case 'delete':
       return progress.loggedPhase('checkpoint deleted', () =>
-        withAgents(nodes, (agents) => deleteCheckpoint(agents, name)),
+        withAgents(cluster, (agents) => deleteCheckpoint(agents, name)),
       );
   }
 }

@@ -21,6 +21,7 @@ import {
 import { OciLayout } from '../../../../images/oci/oci-layout.ts';
 import { digestAtLoad } from '../../../../images/outbound/registry-digest.ts';
 import { BuildCollector } from '../../../../images/retention/build-collector.ts';
+import { CheckpointImages } from '../../../../images/retention/checkpoint-images.ts';
 import type { ImageUser } from '../../../../images/retention/image-users.ts';
 import { allImages, clusterBlobStores, type ImagePlaces } from '../../../../images/store/cluster-images.ts';
 import { imagesToSave } from '../../../saved/node-images.ts';
@@ -37,6 +38,7 @@ const places: ImagePlaces = {
   layout: `${directory}/layout`,
   saved: `${directory}/saved/images`,
   replaced: `${directory}/replaced`,
+  checkpoints: `${directory}/checkpoints`,
   nodes: '/run/coxswain-images/nodes',
 };
 const { layout } = places;
@@ -64,6 +66,10 @@ function withoutImpliedNames(rows: readonly LayoutImage[]): readonly LayoutImage
  */
 export class LocalImages implements SavedNodeImages {
   readonly places = places;
+  readonly checkpoints = new CheckpointImages(places, async (restoration) => {
+    await this.openLayout();
+    await this.#manager.restoreNames(restoration);
+  });
   readonly #address: RuntimeAddress;
   readonly #listUsers: () => Promise<readonly ImageUser[]>;
   readonly #manager: ImageManager;

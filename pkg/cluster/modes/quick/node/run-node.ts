@@ -237,7 +237,7 @@ export async function runFirstNode(
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
   const adminConf = adminKey.then(() => files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig));
-  const states = new SnapshotStore({ ...internals, nodeName, client, clock });
+  const states = new SnapshotStore({ ...internals, nodeName, client, clock, images: images.checkpoints });
   const running = [
     runServices([states.agent], signal),
     ...hostServices.services.map((service) => runServices([service], signal)),

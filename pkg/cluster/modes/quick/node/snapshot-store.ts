@@ -24,6 +24,7 @@ const initialState = 'initial';
 export interface SnapshotStoreDependencies extends CoreInternals, Pick<ServiceDependencies, 'clock'> {
   readonly nodeName: string;
   readonly client: Pick<ApiClient, 'raw'>;
+  readonly images: ClusterAgents['images'];
 }
 
 /**
@@ -40,6 +41,8 @@ export class SnapshotStore {
   readonly #silently: RollbackOptions;
   #cri: CriClient | undefined;
   #count = 0;
+  /** Why there is no initial snapshot. */
+  #initialError: unknown;
   constructor(deps: SnapshotStoreDependencies) {
     this.#deps = deps;
     this.#store = new MemoryObjectStore(deps.storage);
@@ -52,12 +55,14 @@ export class SnapshotStore {
     });
   }
 
-  takeInitial({ withVolumes }: { readonly withVolumes: boolean }): Promise<void> {
-    return this.#inSession(async (agents) => {
+  /** A saved cluster can have a volume that no snapshot can copy. It is still usable, and only a reset fails. */
+  async takeInitial({ withVolumes }: { readonly withVolumes: boolean }): Promise<void> {
+    const taken = this.#inSession(async (agents) => {
       if (withVolumes) return takeCheckpoint(agents, initialState, this.#silently);
       await agents.objects.capture();
-      await agents.objects.commit(initialState, { nodes: [this.#deps.nodeName], servedPorts: {} });
+      await agents.objects.commit(initialState, { restartPods: true, nodes: [this.#deps.nodeName], servedPorts: {} });
     });
+    await taken.catch((err: unknown) => (this.#initialError = err));
   }
 
   async take(options: SnapshotOptions = {}): Promise<string> {
@@ -68,8 +73,12 @@ export class SnapshotStore {
 
   /** Resolves with false for an unknown snapshot. */
   async restore(name: string): Promise<boolean> {
-    if (!this.#snapshots.has(name)) return false;
-    await this.#inSession((agents) => rollBack(agents, name, this.#silently));
+    const isReset = name === initialState;
+    if (!this.#snapshots.has(name)) {
+      if (isReset) throw this.#initialError;
+      return false;
+    }
+    await this.#inSession((agents) => rollBack(agents, name, { ...this.#silently, keepsNewImages: isReset }));
     return true;
   }
 
@@ -82,7 +91,7 @@ export class SnapshotStore {
   #inSession(work: (agents: ClusterAgents) => Promise<void>): Promise<void> {
     return this.#turns.take('session', () => {
       const nodes = new Map([[this.#deps.nodeName, this.#nodeSession(checkpointPaths.snapshotVolumes)]]);
-      return work({ objects: this.#objectSession(this.#snapshots), nodes });
+      return work({ objects: this.#objectSession(this.#snapshots), images: this.#deps.images, nodes });
     });
   }
 
