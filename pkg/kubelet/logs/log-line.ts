@@ -61,6 +61,34 @@ export function logFormatOf(line: Buffer): LogFormat {
   return format;
 }
 
+const secondBytes = '2026-11-20T14:00:00'.length;
+const offsetBytes = '+01:00'.length;
+const utcLetter = 0x5a;
+
+/**
+ * Returns a quick test for CRI records whose whole second precedes a time. It parses only the first record of each
+ * second. Its result for a record of another format is false.
+ */
+export function writtenBefore(timeMs: number): (line: Buffer) => boolean {
+  const second = Buffer.alloc(secondBytes);
+  let zone = '';
+  let isBefore = false;
+  return (line) => {
+    const end = line.indexOf(space);
+    if (end <= secondBytes) return false;
+    const lineZone = line[end - 1] === utcLetter ? 'Z' : line.toString('latin1', end - offsetBytes, end);
+    let sameBytes = 0;
+    while (sameBytes < secondBytes && line[sameBytes] === second[sameBytes]) sameBytes++;
+    if (sameBytes < secondBytes || lineZone !== zone) {
+      line.copy(second, 0, 0, secondBytes);
+      zone = lineZone;
+      const time = second.toString('latin1') + zone;
+      isBefore = timePattern.test(time) && Date.parse(time) + 1000 <= timeMs;
+    }
+    return isBefore;
+  };
+}
+
 /** A longer line is split. Runtimes write lines of 16 KiB, so only a corrupt log has one. */
 const lineBytesMax = 1024 * 1024;
 

@@ -2,6 +2,7 @@ import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import type { LogSource } from './log-changes.ts';
 import { lastLines, type LogOptions, readLog } from './log-reader.ts';
 
 let directory: string;
@@ -53,7 +54,7 @@ test('tail returns no more lines than requested while the container writes', asy
     lines.push(bytes.toString());
     appendFileSync(file, `${at(3)} stdout F later\n`);
   }
-  expect(lines).toEqual(['one\n', 'two\n']);
+  expect(lines.join('')).toBe('one\ntwo\n');
 });
 
 test('follow continues after a rotation and ends after the container', async () => {
@@ -83,6 +84,57 @@ test('follow continues after a rotation and ends after the container', async () 
   expect((await log.next()).value?.bytes.toString()).toBe('three\n');
   running = false;
   expect((await log.next()).done).toBe(true);
+});
+
+test('a follower is woken by a write, a rotation and the end of its container, without a timer', async () => {
+  writeFileSync(file, '');
+  let isRunning = true;
+  let onChange = (): void => undefined;
+  let onIdle = (): void => undefined;
+  const source: LogSource = {
+    clock: new VirtualClock(),
+    running: () => {
+      setImmediate(onIdle);
+      return isRunning;
+    },
+    watchRunning: (listener) => {
+      onChange = listener;
+      return jest.fn();
+    },
+  };
+  const log = readLog(file, { follow: true, timestamps: false }, source, new AbortController().signal);
+  const nextAfter = async (change: () => void): Promise<string | undefined> => {
+    const next = log.next();
+    await new Promise<void>((resolve) => (onIdle = resolve));
+    change();
+    return (await next).value?.bytes.toString();
+  };
+  expect(await nextAfter(() => appendFileSync(file, `${at(1)} stdout F one\n`))).toBe('one\n');
+  renameSync(file, `${file}.1`);
+  expect(await nextAfter(() => writeFileSync(file, `${at(2)} stdout F two\n`))).toBe('two\n');
+  const stop = (): void => {
+    isRunning = false;
+    onChange();
+  };
+  expect(await nextAfter(stop)).toBeUndefined();
+});
+
+test('since compares each line, whatever its zone, its order and its fraction are', async () => {
+  const lines = [
+    `${at(1)} stdout F old`,
+    `${at(1)} stdout F old`,
+    '2026-11-20T14:00:01.000000000-01:00 stdout F west',
+    '2026-11-20T15:00:02.000000000+01:00 stdout F east',
+    '2026-11-20T14:00:03.499Z stdout F before',
+    '2026-11-20T14:00:03.5Z stdout F after',
+    `${at(2)} stderr F late`,
+    `${at(2)} stdout P old half`,
+    `${at(4)} stdout F new half`,
+  ];
+  writeFileSync(file, lines.map((line) => `${line}\n`).join(''));
+  const sinceMs = Date.parse('2026-11-20T14:00:03.5Z');
+  expect(await read({ sinceMs })).toBe('west\nafter\nnew half\n');
+  expect(await read({ sinceMs, tailLines: 3, timestamps: true })).toBe('new half\n');
 });
 
 test("reads Docker's format, and skips damaged lines", async () => {

@@ -1,7 +1,8 @@
 import { type FileHandle, open, stat } from 'node:fs/promises';
-import { type Clock, sleep } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isNotFound } from '../../base/errors.ts';
-import { LineSplitter, type LogFormat, logFormatOf, type LogLine } from './log-line.ts';
+import { LogChanges, type LogSource } from './log-changes.ts';
+import { LineSplitter, type LogFormat, logFormatOf, type LogLine, writtenBefore } from './log-line.ts';
 
 export interface LogOptions {
   readonly follow: boolean;
@@ -19,7 +20,6 @@ export interface LogPart {
 }
 
 const chunkBytes = 64 * 1024;
-const pollMs = 100;
 const newline = 0x0a;
 
 /** Returns the offset of the last `count` complete lines of a file, searching from its end. */
@@ -47,7 +47,7 @@ export async function tailOffset(handle: FileHandle, count: number): Promise<num
 export async function* readLog(
   file: string,
   options: LogOptions,
-  deps: { readonly clock: Clock; readonly running: () => boolean | Promise<boolean> },
+  source: LogSource,
   signal: AbortSignal,
 ): AsyncGenerator<LogPart> {
   let handle = await open(file, 'r');
@@ -55,30 +55,24 @@ export async function* readLog(
   // the rotation.
   let following: FileHandle | undefined;
   const format = new Formatter(options);
+  const changes = options.follow ? new LogChanges(file, source, signal) : undefined;
   try {
     let position = options.tailLines === undefined ? 0 : await tailOffset(handle, options.tailLines);
     let splitter = new LineSplitter();
     const buffer = Buffer.alloc(chunkBytes);
     let last = false;
-    // Ignore anything that the container writes after the request.
-    let left = options.follow || options.tailLines === undefined ? Infinity : options.tailLines;
     while (!signal.aborted) {
       const { bytesRead } = await handle.read(buffer, 0, chunkBytes, position);
       if (bytesRead > 0) {
         position += bytesRead;
         last = false;
-        for (const line of splitter.push(buffer.subarray(0, bytesRead))) {
-          if (left-- <= 0) return;
-          const out = format.line(line);
-          if (out !== undefined) yield out;
-          if (format.full) return;
-        }
+        yield* format.lines(splitter.push(buffer.subarray(0, bytesRead)));
+        if (format.full) return;
         continue;
       }
-      if (!options.follow) {
+      if (changes === undefined) {
         const rest = splitter.rest();
-        const out = rest.length === 0 || left <= 0 ? undefined : format.line(rest);
-        if (out !== undefined) yield out;
+        if (rest.length > 0) yield* format.lines([rest]);
         return;
       }
       if (following === undefined) {
@@ -93,10 +87,11 @@ export async function* readLog(
         continue;
       }
       if (last) return;
-      if (!(await deps.running())) last = true;
-      else await sleep(deps.clock, pollMs, { signal }).catch(() => undefined);
+      if (await source.running()) await changes.next();
+      else last = true;
     }
   } finally {
+    changes?.close();
     await handle.close();
     await following?.close();
   }
@@ -115,6 +110,7 @@ async function reopened(file: string, handle: FileHandle): Promise<FileHandle | 
 
 class Formatter {
   readonly #options: LogOptions;
+  readonly #isOld: (line: Buffer) => boolean;
   #bytesLeft: number;
   /** Without follow, output ends after the requested lines, even if the file grows. */
   #linesLeft: number;
@@ -122,25 +118,44 @@ class Formatter {
   #midLine = false;
   constructor(options: LogOptions) {
     this.#options = options;
+    this.#isOld = options.sinceMs === undefined ? () => false : writtenBefore(options.sinceMs);
     this.#bytesLeft = options.limitBytes ?? Infinity;
     this.#linesLeft = options.follow ? Infinity : (options.tailLines ?? Infinity);
   }
+
   get full(): boolean {
     return this.#bytesLeft <= 0 || this.#linesLeft <= 0;
   }
-  line(raw: Buffer): LogPart | undefined {
-    if (this.full) return undefined;
+
+  /** Joins the consecutive lines of a stream into one part, because each part costs a write. */
+  lines(lines: readonly Buffer[]): readonly LogPart[] {
+    const runs: { readonly stream: LogLine['stream']; readonly pieces: Buffer[] }[] = [];
+    const isOld = lines.map(this.#isOld);
+    for (const [index, line] of lines.entries()) {
+      if (this.full) break;
+      this.#linesLeft--;
+      // The last old line tells whether the next one continues it.
+      if (isOld[index] === true && isOld[index + 1] === true && this.#parse !== undefined) continue;
+      const part = this.#line(line);
+      if (part === undefined) continue;
+      if (runs.at(-1)?.stream !== part.stream) runs.push({ stream: part.stream, pieces: [] });
+      runs.at(-1)?.pieces.push(part.bytes);
+    }
+    return runs.map(({ stream, pieces }) => ({ stream, bytes: Buffer.concat(pieces) }));
+  }
+
+  #line(raw: Buffer): LogPart | undefined {
     this.#parse ??= logFormatOf(raw);
     const record = this.#parse(raw);
     if (record === undefined) return undefined;
     const { stream, time, content } = record;
-    const stamp = this.#options.timestamps && !this.#midLine ? [Buffer.from(`${time} `)] : [];
+    const hasStamp = this.#options.timestamps && !this.#midLine;
     this.#midLine = content.length > 0 && content.at(-1) !== newline;
-    this.#linesLeft--;
     const { sinceMs, stream: wanted } = this.#options;
     if (sinceMs !== undefined && Date.parse(time) < sinceMs) return undefined;
     if (wanted !== undefined && stream !== wanted) return undefined;
-    const bytes = Buffer.concat([...stamp, content]).subarray(0, this.#bytesLeft);
+    const whole = hasStamp ? Buffer.concat([Buffer.from(`${time} `), content]) : content;
+    const bytes = whole.length > this.#bytesLeft ? whole.subarray(0, this.#bytesLeft) : whole;
     this.#bytesLeft -= bytes.length;
     return { stream, bytes };
   }

@@ -58,6 +58,7 @@ export class RuntimeCache implements Runnable {
   readonly #logger: Logger;
   readonly #onChange: (uid: string) => void;
   #states = new Map<string, PodRuntimeState>();
+  readonly #watchers = new Set<{ readonly uid: string; readonly listener: () => void }>();
   readonly #fingerprints = new Map<string, string>();
   /** List results for pods that have not been inspected since. */
   readonly #unread = new Map<string, Listing>();
@@ -108,6 +109,12 @@ export class RuntimeCache implements Runnable {
   /** Returns the cached state. */
   get(uid: string): PodRuntimeState {
     return this.#states.get(uid) ?? emptyRuntimeState(uid, '', '');
+  }
+  /** Calls the listener whenever the cached state of a pod is replaced. Returns a function that stops. */
+  watch(uid: string, listener: () => void): () => void {
+    const watcher = { uid, listener };
+    this.#watchers.add(watcher);
+    return () => void this.#watchers.delete(watcher);
   }
   all(): readonly PodRuntimeState[] {
     return [...this.#states.values()];
@@ -334,6 +341,9 @@ export class RuntimeCache implements Runnable {
       this.#fingerprints.delete(uid);
       this.#replaced.delete(uid);
     } else this.#states.set(uid, this.#withMarks(state));
+    for (const watcher of this.#watchers) {
+      if (watcher.uid === uid) watcher.listener();
+    }
   }
 
   async #inspect(uid: string, listing: Listing): Promise<PodRuntimeState> {

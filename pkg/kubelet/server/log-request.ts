@@ -5,6 +5,7 @@ import type { Clock } from '../../base/clock.ts';
 import { drained } from '../../base/drained.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { LogSource } from '../logs/log-changes.ts';
 import { readLog, type LogOptions } from '../logs/log-reader.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
@@ -50,6 +51,7 @@ export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
 export interface ChosenLog {
   readonly file: string;
   readonly running: () => boolean;
+  readonly watchRunning?: LogSource['watchRunning'];
   /** The text that upstream sends in the place of the log if the file does not exist. */
   readonly missingText: string;
 }
@@ -71,6 +73,7 @@ export function chooseLog(
     return {
       file,
       running: () => cache.get(podUid(pod)).containers.some((container) => container.id === id && isRunning(container)),
+      watchRunning: (listener) => cache.watch(podUid(pod), listener),
       missingText: `failed to try resolving symlinks in path "${file}": lstat ${file}: no such file or directory`,
     };
   }
@@ -98,7 +101,7 @@ export async function sendLog(
   response.setHeader('content-type', 'text/plain; charset=utf-8');
   if (options.follow) response.flushHeaders();
   try {
-    for await (const { bytes } of readLog(log.file, options, { clock, running: log.running }, gone.signal)) {
+    for await (const { bytes } of readLog(log.file, options, { clock, ...log }, gone.signal)) {
       if (!response.write(bytes) && !gone.signal.aborted) await drained(response);
     }
   } catch (err) {
