@@ -25,3 +25,12 @@ test('the response of a server that has reset the connection arrives, although t
   expect(front.writableEnded).toBe(false);
   server.close();
 });
+
+test("both sides send small writes without waiting for Nagle's algorithm", async () => {
+  const sides = [duplexPair()[0], duplexPair()[0]] as const;
+  const spies = sides.map((side) => Object.assign(side, { setNoDelay: jest.fn() }).setNoDelay);
+  const spliced = splice(...sides);
+  for (const setNoDelay of spies) expect(setNoDelay).toHaveBeenCalledWith(true);
+  for (const side of sides) side.destroy();
+  await spliced;
+});

@@ -13,17 +13,27 @@ const clock = new SystemClock();
  * Copies data between two connections, and resolves when both have closed.
  *
  * - Each side is read only as fast as the other accepts the data.
+ * - Data is sent on as soon as it arrives.
  * - Each direction ends separately, after all its data.
  * - If one side breaks, the other gets the data that has arrived, and is then aborted.
  */
 export async function splice(first: Duplex, second: Duplex): Promise<void> {
   for (const side of [first, second]) {
     side.allowHalfOpen = true;
+    sendAtOnce(side);
     readBeforeWriteErrors(side);
     // A failure is handled when the side closes.
     side.on('error', () => undefined);
   }
   await Promise.all([copy(first, second), copy(second, first)]);
+}
+
+/**
+ * Turns off Nagle's algorithm, as Go does for every socket. A small write would otherwise wait for the ACK of the one
+ * before, which the peer delays by 40 ms.
+ */
+export function sendAtOnce(connection: Duplex & { setNoDelay?(noDelay: boolean): unknown }): void {
+  connection.setNoDelay?.(true);
 }
 
 /**

@@ -104,6 +104,11 @@ export interface VerifiedOptions extends ConnectionOptions {
  * chain against its own roots.
  */
 export function connectVerified(requested: VerifiedOptions, name = requested.servername || requested.host): TLSSocket {
+  // `tls.connect` ignores the option `noDelay`, so a small write would wait 40 ms for the ACK of the one before.
+  return startHandshake(requested, name).setNoDelay(true);
+}
+
+function startHandshake(requested: VerifiedOptions, name: string | undefined): TLSSocket {
   // As in Go, an IP address is verified, but not sent as the server name. Node.js 26 would throw.
   const options = isIP(requested.servername ?? '') === 0 ? requested : { ...requested, servername: '' };
   const { ca, session: _, ...rest } = options;
@@ -130,7 +135,6 @@ export function connectVerified(requested: VerifiedOptions, name = requested.ser
 
 /** An HTTPS agent whose connections are made by `connectVerified`. */
 export function verifyingAgent(options: AgentOptions = {}): Agent {
-  // `tls.connect` ignores the agent's `noDelay`, so a small write would wait 40 ms for the ACK of the one before.
-  const createConnection = (given: ConnectionOptions): TLSSocket => connectVerified(given).setNoDelay(true);
+  const createConnection = (given: ConnectionOptions): TLSSocket => connectVerified(given);
   return Object.assign(new Agent(options), { createConnection });
 }

@@ -1,5 +1,5 @@
 import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
-import { connect, isIP, type Server } from 'node:net';
+import { connect, isIP, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { responseTo } from '../../base/http/client-response.ts';
@@ -100,8 +100,9 @@ export class RegistryGateway {
 
   async #listen(address: string, port: number, accept: (client: Duplex) => void): Promise<void> {
     const endpoint = `${address}:${port}`;
+    const onConnection = (client: Socket): void => accept(client.setNoDelay(true));
     if (!this.#listeners.has(endpoint)) {
-      const listener = this.#options.openPort(address, port).then((server) => server.on('connection', accept));
+      const listener = this.#options.openPort(address, port).then((server) => server.on('connection', onConnection));
       this.#listeners.set(endpoint, listener);
     }
     await this.#listeners.get(endpoint);

@@ -38,7 +38,7 @@ export async function sendRequest(address: string, requestOptions: SendOptions):
 
 function dial(host: string, port: number, signal: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, signal });
+    const socket = connect({ host, port, signal, noDelay: true });
     socket.once('connect', () => resolve(socket)).on('error', reject);
   });
 }

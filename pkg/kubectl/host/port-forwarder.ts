@@ -95,7 +95,7 @@ async function openAll(
     let chosen = local;
     const problems: string[] = [];
     for (const host of hosts) {
-      const server = createServer({ allowHalfOpen: true }, (connection) =>
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (connection) =>
         accept({ local: chosen, remote }, connection),
       );
       try {

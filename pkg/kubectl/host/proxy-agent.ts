@@ -53,7 +53,7 @@ async function tunnel(proxy: URL, target: ConnectionOptions, signal: AbortSignal
   const address = { host, port: Number(proxy.port || defaultPorts[proxy.protocol]) };
   const isSecure = proxy.protocol === 'https:';
   const socket = isSecure ? connectTls({ ...address, servername: isIP(host) === 0 ? host : '' }) : connect(address);
-  socket.on('error', () => undefined);
+  socket.setNoDelay(true).on('error', () => undefined);
   await once(socket, isSecure ? 'secureConnect' : 'connect', { signal }).catch((err: unknown) => {
     socket.destroy();
     throw err;

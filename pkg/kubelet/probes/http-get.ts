@@ -147,7 +147,7 @@ const ignore = (): void => undefined;
 
 async function dial(url: URL, own: Own): Promise<Socket> {
   const port = Number(url.port === '' ? (url.protocol === 'https:' ? 443 : 80) : url.port);
-  const socket = own(connect({ host: withoutBrackets(url.hostname), port }).on('error', ignore));
+  const socket = own(connect({ host: withoutBrackets(url.hostname), port, noDelay: true }).on('error', ignore));
   await once(socket, 'connect');
   return socket;
 }

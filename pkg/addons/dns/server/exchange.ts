@@ -102,7 +102,7 @@ const overUdp: Send = ({ address, port }, message, accept, fail) => {
 };
 
 const overTcp: Send = ({ address, port }, message, accept, fail) => {
-  const socket = connect({ host: address, port });
+  const socket = connect({ host: address, port, noDelay: true });
   let received: Buffer = Buffer.alloc(0);
   const length = Buffer.alloc(2);
   length.writeUInt16BE(message.length);

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Container, Exec } from 'dockerode';
 import { failOnBrokenPipe } from '../../../base/broken-pipe.ts';
 import { drained } from '../../../base/drained.ts';
+import { sendAtOnce } from '../../../base/splice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
 
@@ -31,6 +32,8 @@ async function start(container: Container, command: readonly string[], hasInput:
     AttachStderr: true,
   });
   const stream = await run.start({ hijack: true, stdin: hasInput });
+  // A remote engine is reached over TCP.
+  sendAtOnce(stream);
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   demultiplex(container, stream, stdout, stderr);
   const end = (): void => {
