@@ -4,6 +4,7 @@ import type { CommandName } from './command-names.ts';
 import { name, output, selection } from './shared-flags.ts';
 import { envShells } from './docker-variables.ts';
 import { imageBuildCommand } from './image-build.ts';
+import { closeLoopbackPort } from './loopback-flags.ts';
 import { settingFlags } from './spec-of-flags.ts';
 
 const kubeconfig: FlagRow = {
@@ -81,9 +82,9 @@ export const commands = {
     group: clusters,
     summary: 'Start a stopped cluster, or repair a running one',
     details:
-      'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes. A repeatable flag replaces its list, and the value "none" empties it.',
+      'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes. A repeatable flag other than --host-loopback-port replaces its list, and the value "none" empties it.',
     ...byName,
-    flags: [...selection, ...settingFlags('existing', (row) => row.isChangeable), recoverEtcd],
+    flags: [...selection, ...settingFlags('existing', (row) => row.isChangeable), closeLoopbackPort, recoverEtcd],
   },
   delete: {
     group: clusters,
@@ -168,7 +169,12 @@ export const commands = {
     group: working,
     summary: "Print a cluster's kubeconfig",
     ...byName,
-    flags: [name, { name: 'merge', description: 'Add the context to your kubeconfig and select it.' }, kubeconfig],
+    flags: [
+      name,
+      { name: 'internal', description: 'Use the address that works from the pods of your other clusters.' },
+      { name: 'merge', description: 'Add the context to your kubeconfig and select it.' },
+      kubeconfig,
+    ],
   },
   url: {
     group: working,

@@ -147,6 +147,11 @@ async function setUp(): Promise<TranscriptCommands> {
   programs = new (await import('./testing/simulated-programs.ts')).SimulatedPrograms(host);
   engine = new (await import('./testing/simulated-engine.ts')).SimulatedEngine(host, programs);
   host.program = (call) => programs.run(call);
+  const { PortForwarder } = await import('../../pkg/cluster/drivers/docker/port-forwarder.ts');
+  // The real method waits for a process that does not run here.
+  PortForwarder.prototype.allowPorts = async (ports) => {
+    if (ports.length > 0) record(`[host] docker-forward opens the loopback ports ${ports.join()}`);
+  };
   let shownCalls = /./;
   const coxswain = async (args: readonly string[]): Promise<void> => {
     await run(args);

@@ -64,8 +64,9 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
   const { name = '', clusters } = selectCluster(line, session, line.args[0], { needsName: true, isQuiet: true });
   const file = line.text('kubeconfig');
-  if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
-  const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));
+  const server = line.boolean('internal') === true ? clusters.get(name).internalServer : undefined;
+  if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name, server));
+  const files = await clusters.mergeKubeconfig(name, file && hostPathOf(file, process.cwd()), server);
   session.print(`The current context of ${files.join(' and ')} is ${clusters.entryNames(name).context}.`);
 }
 

@@ -18,7 +18,6 @@ import {
   checkSpec,
   withChanges,
   type ClusterConfig,
-  type ClusterSpec,
   ignoredSettings,
 } from '../../pkg/cluster-model/settings/cluster-spec.ts';
 import { readConfigFile } from '../../pkg/cluster-model/settings/config-file.ts';
@@ -30,6 +29,7 @@ import { onInterruption } from './interruption.ts';
 import { giveKubeconfigToUser, giveToUser, reportDriver, reportPrivilegedPorts } from './reports.ts';
 import { clusterTitle, environmentName, givenName, selectCluster, selectToDiscard } from './select-cluster.ts';
 import type { Session } from './session.ts';
+import { splitLoopbackChange } from './loopback-flags.ts';
 import { specOfFlags } from './spec-of-flags.ts';
 import { chooseDriver } from '../../pkg/cluster/drivers/drivers.ts';
 import { discardSave } from '../../pkg/cluster/drivers/namespaces/backend/snapshots.ts';
@@ -197,8 +197,11 @@ export async function forkToDirectory(line: CommandLine, session: Session): Prom
 }
 
 export async function start(line: CommandLine, session: Session): Promise<void> {
-  const changes: ClusterSpec = { ...specOfFlags(line, process.cwd()), driver: undefined };
-  const options = { recoversEtcd: line.boolean('recover-etcd') };
+  const { changes, loopbackChange } = splitLoopbackChange(line, {
+    ...specOfFlags(line, process.cwd()),
+    driver: undefined,
+  });
+  const options = { recoversEtcd: line.boolean('recover-etcd'), loopbackChange };
   const losesData = options.recoversEtcd === true || changes.workers !== undefined;
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData });
   if (name === undefined && cluster.creation === 'none' && line.text('driver') === undefined)

@@ -9,26 +9,31 @@ import { connectToService } from '../../pkg/builder/engine-client.ts';
 import { forwardBuildEngine, serveBuildRelay } from '../../pkg/cluster/drivers/docker/build-relay.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { openCommand } from '../../pkg/cluster/drivers/docker/container-exec.ts';
-import { listenForHost, serveLoopback } from '../../pkg/cluster/drivers/docker/loopback-relay.ts';
+import { offerHost } from '../../pkg/cluster/drivers/docker/offer-host.ts';
+import { relayToHost } from '../../pkg/cluster/drivers/docker/relay-to-host.ts';
+import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
+import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
 import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
 import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engine-objects.ts';
 import { isControlPlane } from '../../pkg/cluster-model/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
-import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
 import { logRotation } from '../../pkg/host/own-log.ts';
 import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 import { forwarderFiles } from '../../pkg/cluster-model/state/layout.ts';
 import { isInContainer } from '../../pkg/host/user-namespace.ts';
 
-/**
- * Runs in a cluster's container, started by `forward`. Without `ports`, it connects the host to the nodes. With them,
- * it connects the container to the host.
- */
-export async function relay(ports: readonly string[]): Promise<void> {
-  const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
-  await (ports.length === 0 ? serveRelay(link) : listenForHost(link, ports.map(Number), createLogger('relay')));
+/** Runs in a cluster's container, started by `forward`, and connects the host to the nodes. */
+export async function relay(): Promise<void> {
+  await serveRelay(Duplex.from({ readable: process.stdin, writable: process.stdout }));
   // Connections may still be open.
+  process.exit(0);
+}
+
+/** Runs in a container, and connects it to the host. */
+export async function connectToHost(): Promise<void> {
+  const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
+  await relayToHost(link, clustersDirectory(process.env), createLogger('relay'));
   process.exit(0);
 }
 
@@ -37,6 +42,12 @@ export async function relayBuilds(stateDirectory: string): Promise<void> {
   const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
   await serveBuildRelay(link, (hasOwnContext) => connectToService(new BuildCache(stateDirectory), hasOwnContext));
   process.exit(0);
+}
+
+/** Lets the user's other clusters reach this one. On macOS and Windows, they use its port. */
+async function serveApiSocket(stateDirectory: string, port: number | undefined, signal: AbortSignal): Promise<void> {
+  if (process.platform !== 'linux' || port === undefined) return;
+  await apiSocketServer(forwarderFiles.apiSocket.pathIn(stateDirectory), { host: '127.0.0.1', port }).run(signal);
 }
 
 /** Runs on the host until the cluster's container stops, and connects the loopback interfaces of both. */
@@ -66,7 +77,20 @@ export function forward(stateDirectory: string): Promise<void> {
         signal,
       ),
       logRotation(forwarderFiles.log.pathIn(stateDirectory), new SystemClock(), logger).run(signal),
-      cluster && serveLoopback(() => cluster.open('internal', 'relay', ...ports), ports.map(Number), signal),
+      cluster &&
+        offerHost(
+          {
+            stateDirectory,
+            clustersDirectory: clustersDirectory(process.env),
+            fixedPorts: ports.map(Number),
+            start: () => cluster.open('internal', 'relay-to-host'),
+          },
+          { clock: new SystemClock(), logger },
+          signal,
+        ),
+      serveApiSocket(stateDirectory, apiPort, signal).catch((err: unknown) => {
+        logger.warn({ cause: errorMessage(err) }, 'cannot open the socket for other clusters');
+      }),
       cluster &&
         forwardBuildEngine(
           stateDirectory,

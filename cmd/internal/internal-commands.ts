@@ -26,6 +26,7 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   'build-engine': async (options) =>
     (await import('./build-engine.ts')).serveBuildEngine(options.required('state-dir')),
   'build-relay': async (options) => (await import('./docker-processes.ts')).relayBuilds(options.required('state-dir')),
-  relay: async (options) => (await import('./docker-processes.ts')).relay(options.args.slice(1)),
+  relay: async () => (await import('./docker-processes.ts')).relay(),
+  'relay-to-host': async () => (await import('./docker-processes.ts')).connectToHost(),
   'docker-forward': async (options) => (await import('./docker-processes.ts')).forward(options.required('state-dir')),
 };

@@ -9,11 +9,15 @@ import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
-import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
+import { HostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
+import { sandboxPid } from '../../pkg/host/sandbox-process.ts';
+import { nodeResolver } from '../../pkg/host-network/uplink/node-resolver.ts';
+import { socketsFromHost, socketsInSandbox } from '../../pkg/host-network/uplink/sandbox-sockets.ts';
 import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/host-network/uplink/image-host.ts';
 import { Uplink } from '../../pkg/host-network/uplink/uplink.ts';
 import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
+import type { Target } from '../../pkg/host-network/forwarding/forward-plan.ts';
 import { socketForwarder } from '../../pkg/host-network/forwarding/forward.ts';
 import { logRotation } from '../../pkg/host/own-log.ts';
 import { layoutRegistry } from '../../pkg/images/registry/layout-registry.ts';
@@ -31,7 +35,7 @@ import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/sta
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 import type { DashboardState } from '../../pkg/cluster-model/state/formats.ts';
-import { sandboxFiles, sandboxLog, sandboxLogs, stateFiles } from '../../pkg/cluster-model/state/layout.ts';
+import { sandboxFiles, sandboxLog, sandboxLogs } from '../../pkg/cluster-model/state/layout.ts';
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {
@@ -94,6 +98,16 @@ function forwardedRegistries(root: string): readonly Runnable[] {
   ];
 }
 
+/** Lets other clusters reach this one. An offline cluster also reaches them through the forwarder. */
+function clusterLinks(root: string, apiServer: Target, logger: Logger): readonly Runnable[] {
+  const isOffline = readRegistryConfig(root)?.network.offline === true;
+  const options = { clustersDirectory: clustersDirectory(process.env), isOffline, logger };
+  return [
+    apiSocketServer(sandboxFiles.apiSocket.pathIn(root), apiServer),
+    ...(isOffline ? [nodeResolver(socketsInSandbox(), options)] : []),
+  ];
+}
+
 function imageCollectors(root: string, options: Options, logger: Logger): readonly Runnable[] {
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
   return [sandboxBuildCollector(root, options.required('kubeconfig'), deps), sandboxLayerCollector(root, deps)];
@@ -105,10 +119,9 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
     const [host = '', port = ''] = options.required('target').split(':');
     const target = { host, port: Number(port) };
     const root = options.optional('lab-dir');
-    const kindName = root && stateFiles.record.readUnlessDamaged(path.dirname(root))?.spec.kindName;
     return [
       socketForwarder(3, target),
-      ...(root && kindName ? [apiSocketServer(sandboxFiles.apiSocket.pathIn(root), target)] : []),
+      ...(root === undefined ? [] : clusterLinks(root, target, logger)),
       ...serviceForwarders(options, logger),
       ...dashboardServers(options, hostNetworkFd + 1),
       ...(root === undefined ? [] : [...forwardedRegistries(root), ...imageCollectors(root, options, logger)]),
@@ -117,6 +130,9 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   const root = options.required('lab-dir');
   const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
   const key = must(config.key, 'a cluster with an uplink has a key');
+  const sandbox = must(sandboxPid(root), 'the uplink process ends with its sandbox');
+  const hostAccess = new HostAccess(root, sandbox, config, logger);
+  const resolverOptions = { clustersDirectory: clustersDirectory(process.env), isOffline: false, logger };
   return [
     new Uplink({
       root,
@@ -125,7 +141,9 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
       env: process.env,
       logger,
       containerUrl: (target) => containerUrl(target, process.env),
+      reloadPorts: () => hostAccess.reload(),
     }),
-    hostAccess(root, config, logger),
+    hostAccess,
+    ...(config.network.offline ? [] : [nodeResolver(socketsFromHost(root, sandbox), resolverOptions)]),
   ];
 }

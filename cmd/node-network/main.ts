@@ -57,7 +57,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'mtu',
     type: 'int',
-    description: "MTU of the pods' interfaces. Default: that of the default route, at most 1500.",
+    description: "MTU of the pods' interfaces. Default: that of the default route, at most 9000.",
   },
   {
     name: 'iptables-backend',

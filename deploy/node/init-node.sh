@@ -141,8 +141,6 @@ addr add ${addresses[0]} dev eth0
 link set eth0 up
 route add default via ${gateways[0]}
 END
-  # The gateway reports only one unreachable address per second, so lookups and pulls would wait for their timeouts.
-  [ ! -e /etc/coxswain/offline ] || ip route add prohibit 169.254.53.3
   # A new network namespace inherits these from the host. The values are kind's.
   for name in all default eth0; do
     echo 1 > /proc/sys/net/ipv4/conf/$name/rp_filter

@@ -8,10 +8,13 @@ import { OptionError } from '../base/option-error.ts';
 import { shellArgument } from '../base/shell/quote.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from './checkpoint/contracts.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../cluster-model/contracts/cluster-error.ts';
 import { Progress } from '../cluster-model/contracts/progress.ts';
 import { hostnameOfNode } from '../cluster-model/contracts/topology.ts';
-import type { DriverFeature } from '../cluster-model/contracts/driver-features.ts';
+import { requireFeatures, type DriverFeature } from '../cluster-model/contracts/driver-features.ts';
+import { internalServer } from '../cluster-model/contracts/internal-server.ts';
+import { changedLoopbackPorts, type LoopbackChange } from '../cluster-model/settings/loopback-change.ts';
+import { clustersDirectory } from './home-directories.ts';
 import type { DownOptions, StopOptions } from '../cluster-model/contracts/node.ts';
 import type { SnapshotOptions } from '../cluster-model/contracts/workload-cluster.ts';
 import { freePort } from '../host/free-port.ts';
@@ -20,6 +23,7 @@ import { protectStateDirectory } from '../host/private-state.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
 import { completeRecord, driverOfFiles, recordOfSandbox } from './migrations/records.ts';
 import {
+  checkSpec,
   differingSettings,
   hasSetting,
   settingsWith,
@@ -74,7 +78,7 @@ export type StartOptions = Partial<
     | 'owner'
     | 'recoversEtcd'
   >
->;
+> & { readonly loopbackChange?: LoopbackChange | undefined };
 
 export interface DeleteOptions extends StopOptions, Pick<DownOptions, 'keepsSharedImages'> {
   /** Gives the pods only this long to exit, and reports nothing about them. */
@@ -229,8 +233,35 @@ export class LocalCluster {
   }
 
   /** Creates the cluster, or starts and repairs an existing one, and returns when every node is Ready. */
-  start(options: StartOptions = {}, changes: ClusterSpec = {}): Promise<RunningCluster> {
-    return this.locked(() => this.#run(options.source === undefined ? 'start' : 'fork', changes, options));
+  start({ loopbackChange, ...options }: StartOptions = {}, changes: ClusterSpec = {}): Promise<RunningCluster> {
+    return this.locked(() => {
+      const hostLoopbackPorts = loopbackChange && changedLoopbackPorts(this.spec.hostLoopbackPorts, loopbackChange);
+      const action = options.source === undefined ? 'start' : 'fork';
+      return this.#run(action, withChanges(changes, { hostLoopbackPorts }), options);
+    });
+  }
+
+  /** Changes the host's loopback ports that pods reach. Unlike a start, it leaves everything else as it is. */
+  changeLoopbackPorts(change: LoopbackChange): Promise<void> {
+    return this.locked(async () => {
+      const { record } = this;
+      if (record === undefined) throw notRunningError();
+      const changes = { hostLoopbackPorts: changedLoopbackPorts(record.spec.hostLoopbackPorts, change) };
+      const spec = withChanges(this.spec, changes);
+      checkSpec(spec, changes);
+      await (await this.open(spec)).applyLoopbackPorts?.();
+      await writeRecord(this.stateDirectory, { ...record, spec: withChanges(record.spec, changes) });
+    });
+  }
+
+  /** The URL at which the pods of the user's other clusters reach the API server. */
+  get internalServer(): string {
+    requireFeatures(this.spec.driver, 'kubeconfig --internal');
+    const { dir: directory, base: name } = path.parse(this.stateDirectory);
+    if (directory === clustersDirectory(this.#host.env)) return internalServer(name);
+    throw new OptionError(
+      'other clusters cannot reach a cluster in a state directory of your choice; create one without it',
+    );
   }
 
   /** Restores the initial state: the snapshot that the cluster was created from, or an empty cluster. */

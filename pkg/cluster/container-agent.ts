@@ -120,6 +120,10 @@ function methodsOf(
       const engineHost = await findHost(cluster.record?.spec ?? {}, engine);
       await open(engineHost).upgrade(kubernetesVersion);
     },
+    setLoopbackPorts: ({ ports }) => {
+      const close = cluster.spec.hostLoopbackPorts.filter((port) => !ports.includes(port));
+      return cluster.changeLoopbackPorts({ allow: ports, close });
+    },
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),

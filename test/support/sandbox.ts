@@ -11,7 +11,8 @@ import { sweepCgroups } from '../../pkg/host/cgroups.ts';
 import { whilePaused } from '../../pkg/cluster/saved/copy-disks.ts';
 import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';
-import { serveNodeResolver } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
+import { openNodeResolver } from '../../pkg/host-network/uplink/node-resolver.ts';
+import { socketsFromHost } from '../../pkg/host-network/uplink/sandbox-sockets.ts';
 import { handOverPorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
 import { packageDirectory } from '../../pkg/host/package-directory.ts';
 import { sandboxPathsOf } from '../../pkg/host/sandbox-process.ts';
@@ -43,7 +44,10 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
       clusterRanges: allRanges(rangesOf({})),
       loopbackPorts: [],
     }),
-  resolver: () => serveNodeResolver(root, Number(name)).then(() => void process.stdout.write('serving\n')),
+  async resolver() {
+    await openNodeResolver(socketsFromHost(root, Number(name)), () => Promise.resolve(undefined));
+    process.stdout.write('serving\n');
+  },
   /** `resolver` runs this script as `coxswain internal listen`. */
   internal: () => handOverPorts(process.argv.slice(4)),
   /** Pauses the sandbox until standard input closes. */

@@ -20,6 +20,7 @@ export type DriverFeature =
   | 'docker-env'
   | 'upgrade --kubernetes-version'
   | 'url'
+  | 'kubeconfig --internal'
   | 'disconnect';
 
 interface DriverTraits {

@@ -152,6 +152,15 @@ export interface Cluster extends WorkloadCluster {
   readonly nodes: readonly ClusterNode[];
   /** The ports that are published on the host now, as in `coxswain status --output=json`. */
   publishedPorts(): Promise<readonly PublishedPort[]>;
+  /** Returns a kubeconfig that works from the pods of your other clusters, as `coxswain kubeconfig --internal` does. */
+  internalKubeconfig(): string;
+  /**
+   * Lets pods reach a port of the host's loopback interface, in addition to those that they reach already. No node
+   * restarts. Resolves with the address for pods, such as `host.coxswain.internal:5432`.
+   */
+  allowHostLoopbackPort(port: number): Promise<string>;
+  /** Closes such a port, and its connections. */
+  closeHostLoopbackPort(port: number): Promise<void>;
   /** Saves the cluster to a file for the option `from`, as `coxswain save` does. The file contains private keys. */
   saveTo(file: string): Promise<void>;
   /**

@@ -107,4 +107,9 @@ export const hostNames = ['host.coxswain.internal', engineHostName, 'host.miniku
 export const nodeNetworkCidr = '192.168.1.0/24';
 export const podNetworkCidr = '172.16.0.0/16';
 export const apiPort = 6443;
+/**
+ * The MTU of the links in a sandbox. slirp4netns handles each packet separately, so outbound traffic is only as fast as
+ * its packets are large. These are the jumbo frames of cloud networks, which CNI plugins and pods expect.
+ */
+export const sandboxMtu = 9000;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';

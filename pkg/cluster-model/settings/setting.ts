@@ -113,7 +113,7 @@ export function oneOf<const Name extends string>(
 }
 
 /** This value of a repeatable flag empties its list. */
-const emptyList = 'none';
+export const emptyList = 'none';
 
 /** A repeatable flag, which extends the list of a config file. */
 export function listOf<Item, Field = readonly string[]>(

@@ -94,6 +94,7 @@ export const settings = {
     type: types.portList,
     default: [],
     description: "Let pods reach this port of the host's 127.0.0.1 as host.coxswain.internal.",
+    changeDescription: "Also let pods reach this port of the host's 127.0.0.1. No node restarts.",
   }),
   offline: setting({
     ...ofHost,

@@ -35,6 +35,11 @@ export const forwarderFiles = {
   kubeconfig: new StoredFile('docker-forward.kubeconfig', textFormat, { isPrivate: true }),
   addresses: new StoredFile('docker-forward.nodes', textFormat),
   buildSocket: new StoredPath('docker-forward.sock'),
+  /** The loopback ports that the user allows, and those of them that the process has opened. Commas separate them. */
+  allowedPorts: new StoredFile('docker-forward.allowed', textFormat),
+  openPorts: new StoredFile('docker-forward.open', textFormat),
+  /** Like the sandbox's. Only a Linux host has it. */
+  apiSocket: new StoredPath('docker-forward.api.sock'),
 };
 
 /** The files that outlive the nodes. The prefix keeps them from colliding with the user's. */
@@ -108,7 +113,7 @@ export const sandboxFiles = {
   fstab: new StoredPath('fstab'),
   hosts: new StoredPath('hosts'),
   uplinkPid: new StoredPath('uplink.pid'),
-  /** Only a kind cluster has it. */
+  /** Leads the user's other clusters, and the containers on kind's network, to the API server. */
   apiSocket: new StoredPath('api.sock'),
   ports: new StoredFile('ports.json', listFormat<ForwardedPort>('kind')),
   /** Says why pods have no outbound access, although the cluster is not offline. */

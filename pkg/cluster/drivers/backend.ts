@@ -109,6 +109,8 @@ export interface ClusterBackend {
   checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
   /** Creates, starts or repairs the cluster, and resolves when every node is Ready. */
   start(request: StartRequest): Promise<StartedCluster>;
+  /** Lets the pods of a running cluster reach exactly the loopback ports of its settings. */
+  applyLoopbackPorts?(): Promise<void>;
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop(force: boolean): Promise<ShutdownResult>;
   /** Removes the nodes and their data, without stopping their pods. */

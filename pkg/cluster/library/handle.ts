@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { type Advice, formatAdvice } from '../../base/advice.ts';
+import { inspect } from 'node:util';
 import { errorMessage } from '../../base/errors.ts';
 import { recordCluster } from '../../recording/record-on-failure.ts';
 import { noteCluster } from '../../recording/running-tests.ts';
@@ -16,6 +17,9 @@ import {
   requireSnapshotOptions,
   type SnapshotOptions,
 } from '../../cluster-model/contracts/workload-cluster.ts';
+import { hostNames } from '../../cluster-model/contracts/topology.ts';
+import type { LoopbackChange } from '../../cluster-model/settings/loopback-change.ts';
+import { withServer } from '../../host/admin-kubeconfig.ts';
 import { builtInKubectl } from '../../host/built-in-kubectl.ts';
 import { readConnection } from '../../host/connection.ts';
 import { rewordForLibrary } from '../library-errors.ts';
@@ -138,6 +142,17 @@ class ClusterOperations {
     return this.#run(async (cluster) => publishedPorts((await cluster.open()).publishedPorts()));
   }
 
+  get internalServer(): string {
+    return new LocalCluster(this.#running.stateDirectory, this.#host).internalServer;
+  }
+
+  async changeLoopbackPort(action: keyof LoopbackChange, port: number): Promise<void> {
+    if (!Number.isInteger(port) || port < 1 || port > 65_535) {
+      throw new TypeError(`${action}HostLoopbackPort() takes a port from 1 to 65535, not ${inspect(port)}`);
+    }
+    await this.#runInOrder((cluster) => cluster.changeLoopbackPorts({ [action]: [port] }));
+  }
+
   async saveTo(file: string): Promise<void> {
     await this.#run((cluster) => cluster.save(path.resolve(file)));
   }
@@ -184,6 +199,9 @@ export async function createHandle(running: RemovableCluster, host: ClusterHost)
     exportLogs: (directory) => operations.exportLogs(directory),
     url: (service) => operations.url(service),
     publishedPorts: () => operations.publishedPorts(),
+    internalKubeconfig: () => withServer(kubeconfig, operations.internalServer),
+    allowHostLoopbackPort: (port) => operations.changeLoopbackPort('allow', port).then(() => `${hostNames[0]}:${port}`),
+    closeHostLoopbackPort: (port) => operations.changeLoopbackPort('close', port),
     saveTo: (file) => operations.saveTo(file),
     stop: (options) => operations.stop(options),
     [Symbol.asyncDispose]: () => operations.stop(),

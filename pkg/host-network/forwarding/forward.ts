@@ -1,6 +1,7 @@
 import { Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
@@ -48,18 +49,24 @@ export async function connectFirst(targets: readonly Target[]): Promise<Socket> 
   }
 }
 
-/** Forwards a server's connections. `targets` is called for each connection. */
-export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
+/** Joins a client to the connection that `connectTarget` opens, and resets it if that fails. */
+export function relayConnection(client: Socket, connectTarget: () => Promise<Duplex>): void {
+  client.on('error', () => client.destroy());
+  connectTarget().then(
+    (target) => splice(client, target),
+    () => abortConnection(client),
+  );
+}
+
+export function relayConnections(server: Server, connectTarget: () => Promise<Duplex>): void {
   // Set here because the server may come from another process.
   (server as { allowHalfOpen?: boolean }).allowHalfOpen = true;
-  server.on('connection', (client) => {
-    client.on('error', () => client.destroy());
-    client.setNoDelay(true);
-    connectFirst(targets()).then(
-      (target) => splice(client, target),
-      () => abortConnection(client),
-    );
-  });
+  server.on('connection', (client) => relayConnection(client, connectTarget));
+}
+
+/** Forwards a server's connections. `targets` is called for each connection. */
+export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
+  relayConnections(server, () => connectFirst(targets()));
 }
 
 /** Forwards the connections of a TCP server, or the datagrams of a UDP socket. */

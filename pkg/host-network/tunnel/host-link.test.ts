@@ -33,7 +33,7 @@ async function addLink({ routed = '', failing = /^$/ } = {}): Promise<void> {
 test("connects the host to the nodes' bridge, without routing for them", async () => {
   await addLink();
   expect(commands).toEqual([
-    'ip link add link0 type veth peer name tunnel0 address fe:ff:ff:ff:ff:ff netns 7',
+    'ip link add link0 mtu 9000 type veth peer name tunnel0 mtu 9000 address fe:ff:ff:ff:ff:ff netns 7',
     ...rules('add'),
     'nsenter --net=/proc/7/ns/net ip link set tunnel0 master lab0 up',
     'ip address add 198.51.100.2/24 dev link0',

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { attempt } from '../../base/errors.ts';
 import { isIpv6 } from '../../cluster-model/config/address-ranges.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { sandboxMtu } from '../../cluster-model/contracts/topology.ts';
 import { hostRoutes } from '../../host/host-networks.ts';
 import { readValue } from '../../host/proc.ts';
 import { mustRun } from '../../host/run-command.ts';
@@ -90,8 +91,10 @@ export async function addHostLink(plan: TunnelPlan, sandbox: number): Promise<vo
   requireUnusedNetwork(plan);
   const isBalancerRangeFree =
     balancerRange !== undefined && conflictingRoute(balancerRange, hostRoutes()) === undefined;
-  const peer = ['peer', 'name', sandboxEnd, 'address', sandboxEndAddress, 'netns', `${sandbox}`];
-  await run('ip', 'link', 'add', link, 'type', 'veth', ...peer);
+  // A bridge drops the frames that are too large for a link, without telling their sender.
+  const mtu = ['mtu', `${sandboxMtu}`];
+  const peer = ['peer', 'name', sandboxEnd, ...mtu, 'address', sandboxEndAddress, 'netns', `${sandbox}`];
+  await run('ip', 'link', 'add', link, ...mtu, 'type', 'veth', ...peer);
   try {
     restrictLink(link, addresses.some(isIpv6));
     await prohibitForwarding(link, addresses.some(isIpv6));

@@ -47,7 +47,7 @@ beforeEach(async () => {
 test('the host gets one link to the sandbox, which forwards nothing', async () => {
   expect(await update()).toEqual([
     ...rules('del'),
-    'ip link add LINK type veth peer name tunnel0 address fe:ff:ff:ff:ff:ff netns 5000001',
+    'ip link add LINK mtu 9000 type veth peer name tunnel0 mtu 9000 address fe:ff:ff:ff:ff:ff netns 5000001',
     ...rules('add'),
     'nsenter --net=/proc/5000001/ns/net ip link set tunnel0 master lab0 up',
     'ip address add 10.9.8.3/24 dev LINK',

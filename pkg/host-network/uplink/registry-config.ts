@@ -14,6 +14,8 @@ import type { NodeImagesOptions } from '../../images/registry/layout-registry.ts
 export const gatewayRegistryPort = 5000;
 /** In the sandbox's /run, which nodes and pods cannot see. */
 export const uplinkSocket = '/run/uplink.sock';
+/** A request for this path makes the uplink process apply the stored loopback ports. */
+export const reloadPortsPath = '/reload-ports';
 /** Identifies the requesting node to the layer cache. */
 export const nodeHeader = 'x-coxswain-node';
 /**

@@ -1,9 +1,14 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { streamDecode, streamEncode } from 'dns-packet';
+import { listen } from '../../base/http/listen.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Target } from '../forwarding/forward-plan.ts';
+import type { LocalLookup } from './local-answer.ts';
 import { hostNameServers, relayQueries } from './uplink-resolver.ts';
 
 const sockets: Socket[] = [];
@@ -25,10 +30,13 @@ async function server(code?: number): Promise<Target> {
   return { host: '127.0.0.1', port: socket.address().port };
 }
 
+const lookUp: LocalLookup = (hostname) =>
+  Promise.resolve(hostname === 'spoke-control-plane' ? { address: '192.0.2.7' } : undefined);
+
 async function codeFrom(...servers: readonly Target[]): Promise<number | undefined> {
   const relay = await bind();
   const client = await bind();
-  relayQueries(relay, () => servers);
+  relayQueries(relay, () => servers, lookUp);
   client.send(Buffer.of(0, 1, 1, 0), relay.address().port);
   return ((await once(client, 'message')) as [Buffer])[0][3];
 }
@@ -42,6 +50,20 @@ test('the next server is asked if one is down, silent or failing, but not if the
   await once(sockets.pop()?.close() as Socket, 'close');
   const codes = [down, silent, failing, denying].map((first) => codeFrom(first, good));
   expect(await Promise.all([...codes, codeFrom(failing, down)])).toEqual([0, 0, 0, 3, 2]);
+});
+
+test('over TCP, a known name is answered here, and the next query goes to a name server', async () => {
+  const nameServer = createServer((client) => client.pipe(client));
+  const target = { host: '127.0.0.1', port: await listen(nameServer, { host: '127.0.0.1', port: 0 }) };
+  const relay = createServer();
+  relayQueries(relay, () => [target], lookUp);
+  const query = (name: string): Buffer => streamEncode({ type: 'query', id: 1, questions: [{ type: 'A', name }] });
+  const client = connect(await listen(relay, { host: '127.0.0.1', port: 0 }), '127.0.0.1');
+  const replies = await buffer(client.end(Buffer.concat([query('Spoke-Control-Plane'), query('example.org')])));
+  relay.close();
+  nameServer.close();
+  expect(streamDecode(replies)?.answers).toMatchObject([{ name: 'Spoke-Control-Plane', data: '192.0.2.7' }]);
+  expect(replies.subarray(2 + replies.readUInt16BE())).toEqual(query('example.org'));
 });
 
 test("the host's name servers include those with IPv6 addresses, and default to the loopback", () => {

@@ -1,16 +1,19 @@
 /** Answers the nodes' DNS queries from the host's network, with the name servers that the host itself would use. */
 import { createSocket, Socket } from 'node:dgram';
-import { isIP } from 'node:net';
+import { isIP, type Socket as TcpSocket } from 'node:net';
 import type { HostListener } from '../forwarding/forward-listen.ts';
 import type { Target } from '../forwarding/forward-plan.ts';
-import { forwardConnections } from '../forwarding/forward.ts';
+import { connectFirst, relayConnection } from '../forwarding/forward.ts';
 import { readValue } from '../../host/proc.ts';
+import { answerLocally, type LocalLookup } from './local-answer.ts';
 
 /** The next server is asked after this time. An answer from an earlier one still counts. */
 const nextServerMs = 1_000;
 const queryMsMax = 10_000;
 /** Each query holds a socket for every server that it has asked. */
 const queriesMax = 256;
+/** Over TCP, each message follows its length. */
+const lengthBytes = 2;
 /** SERVFAIL, NOTIMP and REFUSED, after which the C library asks the next server. */
 const failureCodes = [2, 4, 5];
 
@@ -55,16 +58,63 @@ function exchange(query: Buffer, servers: readonly Target[]): Promise<Buffer | u
   });
 }
 
-/** Passes the queries of a UDP or TCP listener to name servers. */
-export function relayQueries(listener: HostListener['server'], servers: () => readonly Target[]): void {
-  if (!(listener instanceof Socket)) return forwardConnections(listener, servers);
+/** Answers the queries of a TCP client until one is for the name servers, which then get the connection. */
+function relayStream(client: TcpSocket, servers: () => readonly Target[], lookUp: LocalLookup): void {
+  let pending = Buffer.alloc(0);
+  let isAnswering = false;
+  const endIfDone = (): void => void (client.readableEnded && !isAnswering && client.end());
+  const answerPending = async (): Promise<void> => {
+    while (pending.length >= lengthBytes && pending.length >= lengthBytes + pending.readUInt16BE()) {
+      const end = lengthBytes + pending.readUInt16BE();
+      const answer = await answerLocally(pending.subarray(lengthBytes, end), lookUp);
+      if (answer === undefined) return handOver();
+      const length = Buffer.alloc(lengthBytes);
+      length.writeUInt16BE(answer.length);
+      client.write(Buffer.concat([length, answer]));
+      pending = pending.subarray(end);
+    }
+    isAnswering = false;
+    endIfDone();
+    client.resume();
+  };
+  const receive = (chunk: Buffer): void => {
+    pending = Buffer.concat([pending, chunk]);
+    isAnswering = true;
+    client.pause();
+    void answerPending();
+  };
+  const handOver = (): void => {
+    client.off('data', receive).off('end', endIfDone);
+    relayConnection(client, async () => {
+      const server = await connectFirst(servers());
+      server.write(pending);
+      return server;
+    });
+  };
+  client.allowHalfOpen = true;
+  client.setNoDelay(true).on('error', () => client.destroy());
+  client.on('data', receive).on('end', endIfDone);
+}
+
+/** Passes the queries of a UDP or TCP listener to name servers, unless `lookUp` knows the name. */
+export function relayQueries(
+  listener: HostListener['server'],
+  servers: () => readonly Target[],
+  lookUp: LocalLookup,
+): void {
+  if (!(listener instanceof Socket)) {
+    listener.on('connection', (client) => relayStream(client, servers, lookUp));
+    return;
+  }
   let queries = 0;
   let isClosed = false;
+  const resolve = async (query: Buffer): Promise<Buffer | undefined> =>
+    (await answerLocally(query, lookUp)) ?? exchange(query, servers());
   listener.on('error', () => undefined).once('close', () => (isClosed = true));
   listener.on('message', (query, { address, port }) => {
     if (queries >= queriesMax || port === 0) return;
     queries++;
-    void exchange(query, servers()).then((answer) => {
+    void resolve(query).then((answer) => {
       queries--;
       if (answer !== undefined && !isClosed) listener.send(answer, port, address);
     });

@@ -25,7 +25,7 @@ import {
 } from '../../images/registry/registry-api.ts';
 import { sharePull } from '../../images/node-images/share-pull.ts';
 import { runInSandbox, runningRuntimes } from './image-host.ts';
-import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from './registry-config.ts';
+import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry, reloadPortsPath } from './registry-config.ts';
 import { keyHeader, NodeImages, redirectToNextHost } from '../../images/registry/layout-registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../cluster-model/state/formats.ts';
@@ -43,6 +43,8 @@ export interface UplinkOptions {
   readonly env: Environment;
   readonly logger: Logger;
   readonly containerUrl?: ContainerLookup;
+  /** Applies the loopback ports that the stored configuration has now. The uplink of a build engine has none. */
+  readonly reloadPorts?: () => Promise<void>;
 }
 
 /** Handles the requests of one cluster's nodes. */
@@ -106,12 +108,22 @@ class UplinkRoutes {
       throw new RegistryError(403, 'DENIED', 'only nodes may use this endpoint');
     const { pathname, search, searchParams } = new URL(url, 'http://uplink');
     if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
+    if (pathname === reloadPortsPath) return this.#reloadPorts(response);
     if (pathname === '/docker-hub')
       return void response.end((await this.#reachability.check('docker.io')) ? 'reachable' : 'unreachable');
     const [, index, rest = ''] = /^\/mirrors\/(\d+)\/v2(\/.*)$/.exec(pathname) ?? [];
     const mirror = network.mirrors[Number(index)];
     if (mirror === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
     return this.#proxy.forward(request, response, new URL(mirrorApi(mirror).href + rest + search));
+  }
+
+  async #reloadPorts(response: ServerResponse): Promise<void> {
+    try {
+      await this.#options.reloadPorts?.();
+      response.end();
+    } catch (err) {
+      response.writeHead(500).end(errorMessage(err));
+    }
   }
 
   async #credentials(registry: string, response: ServerResponse): Promise<void> {

@@ -174,6 +174,20 @@ describe.each([
     ]);
   });
 
+  test('a loopback port opens and closes while the nodes run', async () => {
+    const urls = [6001, 6002].map((port) => `http://host.docker.internal:${port}`);
+    await host.coxswain(['start', '--host-loopback-port=6002']);
+    expect(await fromPod(urls, 1)).toEqual(['127.0.0.1:6001 127.0.0.1', '127.0.0.1:6002 127.0.0.1']);
+    await host.coxswain(['start', '--close-host-loopback-port=6002']);
+    expect(await fromPod(urls, 1)).toEqual(['127.0.0.1:6001 127.0.0.1', 'none']);
+  });
+
+  test('a cluster with outbound access resolves the internal name of an API server too', async () => {
+    const input = await host.coxswain(['kubeconfig', '--internal']);
+    const script = 'cat > /tmp/config; kubectl --kubeconfig=/tmp/config get --raw /readyz';
+    expect(await host.coxswain(['shell', 'w1-k8s', '--', 'sh', '-c', script], { input })).toBe('ok');
+  });
+
   test('the name follows the host to a network inside the pod range, and back', async () => {
     for (const address of ['192.168.77.5', '10.213.213.5']) {
       await onHost(`ip -4 address flush dev lan; ip address add ${address}/24 dev lan; ip route replace default dev lan

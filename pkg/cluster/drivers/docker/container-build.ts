@@ -11,7 +11,7 @@ import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './
 import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchive } from './container-files.ts';
 import { hasStatus, isConflict, startContainer, unlessMissing } from './engine.ts';
-import { serveLoopback } from './loopback-relay.ts';
+import { HostRelay } from './host-relay.ts';
 import { officialImage, pullImage } from './pull-image.ts';
 
 /** An engine rejects a second container with this name, which makes it a lock. */
@@ -110,10 +110,10 @@ async function runBuild(container: Docker.Container, progress: (detail: string) 
     );
   });
   await startContainer(container, 'the container that builds the node image');
-  const ports = relayedPorts();
   const exited = new AbortController();
-  const relay = [...coxswain, 'internal', 'relay', ...ports.map(String)];
-  void serveLoopback(() => openCommand(container, relay), ports, exited.signal);
+  const relay = new HostRelay({ start: () => openCommand(container, [...coxswain, 'internal', 'relay-to-host']) });
+  relay.offer({ ports: relayedPorts(), clusters: [] });
+  void relay.run(exited.signal);
   const { StatusCode } = (await container.wait().finally(() => exited.abort())) as { readonly StatusCode: number };
   if (StatusCode !== 0) throw buildFailure(text, StatusCode);
 }

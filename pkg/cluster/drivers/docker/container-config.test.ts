@@ -57,7 +57,7 @@ test("the container reaches only the allowed ports, proxies and mirrors of the h
     HTTP_PROXY: 'http://proxy.example:81',
     DEBIAN_MIRROR: 'http://[::1]/debian',
   };
-  expect(loopbackPortsOf(withNetwork({ mirrors, hostLoopbackPorts: [5432] }), env)).toEqual([80, 3128, 5002, 5432]);
+  expect(loopbackPortsOf(withNetwork({ mirrors }), env)).toEqual([80, 3128, 5002]);
   // The cluster's own registry is in the container.
   expect(loopbackPortsOf(withNetwork({ mirrors, localRegistryPort: 5002 }), {})).toEqual([]);
 });
@@ -66,7 +66,7 @@ test.each<[Partial<ContainerRequest>, boolean]>([
   [{ cas: 'another CA' }, true],
   [{ env: { HTTPS_PROXY: 'http://proxy.example:3128' } }, true],
   [{ settings: withNetwork({ localRegistryPort: 5001 }) }, true],
-  [{ settings: withNetwork({ hostLoopbackPorts: [5432] }) }, true],
+  [{ settings: withNetwork({ hostLoopbackPorts: [5432] }) }, false],
   [{ settings: { ...plain, mounts: [{ hostPath: '/src', nodePath: '/src', readOnly: true }] } }, true],
   [{ settings: withNetwork({ offline: true }) }, false],
   [{ env: { TERM: 'xterm' }, aliases: ['dev-control-plane'] }, false],

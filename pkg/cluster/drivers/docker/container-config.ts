@@ -20,7 +20,7 @@ export const sharedCache = `${volumeMount.Target}/cache`;
 export const portLabel = 'io.coxswain.port';
 /** A hash of the settings that only a new container can change. */
 export const configLabel = 'io.coxswain.config';
-/** The ports of the container's loopback interface that lead to the host's, separated by commas. */
+/** The ports of proxies and mirrors on the host's loopback interface, separated by commas. */
 export const loopbackLabel = 'io.coxswain.loopback-ports';
 
 export const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
@@ -60,9 +60,9 @@ export function downloadVariables(env: Environment): readonly string[] {
   return Object.entries(variables).flatMap(([name, value]) => (value ? [`${name}=${value}`] : []));
 }
 
-/** Returns the ports of the host's loopback interface that the user has allowed, or that a proxy or mirror has. */
+/** Returns the ports of the host's loopback interface that a proxy or mirror has. */
 export function loopbackPortsOf(
-  { network }: { readonly network: Pick<NetworkSettings, 'mirrors' | 'hostLoopbackPorts' | 'localRegistryPort'> },
+  { network }: { readonly network: Pick<NetworkSettings, 'mirrors' | 'localRegistryPort'> },
   env: Environment,
 ): readonly number[] {
   const addresses = [
@@ -72,9 +72,7 @@ export function loopbackPortsOf(
   const local = addresses.flatMap((address) =>
     URL.canParse(address) && isLoopback(hostnameOf(new URL(address))) ? [portOf(new URL(address))] : [],
   );
-  return [...new Set([...(network.hostLoopbackPorts ?? []), ...local])]
-    .filter((port) => port !== network.localRegistryPort)
-    .sort((a, b) => a - b);
+  return [...new Set(local)].filter((port) => port !== network.localRegistryPort).sort((a, b) => a - b);
 }
 
 export interface ContainerRequest {

@@ -78,6 +78,7 @@ interface AgentStart extends Pick<StartRequest, 'from' | 'recoversEtcd'>, AgentE
 export interface AgentMethods {
   start(params: AgentStart): Promise<StartedState>;
   upgrade(params: Pick<Versions, 'kubernetesVersion'> & AgentEngine): Promise<void>;
+  setLoopbackPorts(params: { readonly ports: readonly number[] }): Promise<void>;
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
@@ -211,6 +212,12 @@ export class DockerBackend implements ClusterBackend {
   /** A change of the version may have begun or finished, even if the command failed. */
   async #recordVersions(container: ClusterContainer): Promise<void> {
     await this.#context.versions.write(await this.#call(container, 'version', {}));
+  }
+
+  async applyLoopbackPorts(): Promise<void> {
+    const container = await this.#running();
+    await this.#driver.applyLoopbackPorts();
+    await this.#call(container, 'setLoopbackPorts', { ports: this.#context.spec.hostLoopbackPorts });
   }
 
   async stop(force: boolean): Promise<ShutdownResult> {

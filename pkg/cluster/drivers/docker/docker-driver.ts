@@ -99,7 +99,15 @@ export class DockerDriver {
     });
     await this.#objects.list();
     this.#objects.forwarder.start(this.#options.bundle);
+    await this.applyLoopbackPorts();
     return cluster;
+  }
+
+  /** Connects the loopback interface of the running container to the ports that the user has allowed. */
+  applyLoopbackPorts(): Promise<void> {
+    const { hostLoopbackPorts = [], localRegistryPort } = clusterSettingsOf(this.#options.spec).network;
+    // The cluster's own registry is in the container.
+    return this.#objects.forwarder.allowPorts(hostLoopbackPorts.filter((port) => port !== localRegistryPort));
   }
 
   /** Gives a running container this installation, the nodes from the image of this release, and its logins. */

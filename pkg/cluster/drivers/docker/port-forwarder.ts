@@ -3,8 +3,10 @@ import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Duplex } from 'node:stream';
 import { attempt } from '../../../base/errors.ts';
+import { watchPath } from '../../../base/files/watch-path.ts';
 import { linkSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
+import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../../cluster-model/contracts/node.ts';
 import { apiPort } from '../../../cluster-model/contracts/topology.ts';
 import { ServiceForwarder } from '../../../host-network/forwarding/forward-services.ts';
@@ -16,7 +18,8 @@ import { forwarderFiles } from '../../../cluster-model/state/layout.ts';
 import { poll } from '../../../host/poll.ts';
 
 const exitWaitMs = 5_000;
-const pollMs = 200;
+const allowMsMax = 60_000;
+const fallbackMs = 200;
 
 /**
  * The process on the host that serves a Docker cluster's node ports and load balancers at 127.0.0.1. It exits by itself
@@ -28,18 +31,18 @@ export class PortForwarder {
     this.#stateDirectory = stateDirectory;
   }
 
-  get #isRunning(): boolean {
+  get isRunning(): boolean {
     const pid = Number(readValue(forwarderFiles.pid.pathIn(this.#stateDirectory)));
     return pid > 0 && attempt(() => process.kill(pid, 0)) === true;
   }
 
   ports(): readonly ForwardedPort[] {
-    return this.#isRunning ? (forwarderFiles.ports.read(this.#stateDirectory) ?? []) : [];
+    return this.isRunning ? (forwarderFiles.ports.read(this.#stateDirectory) ?? []) : [];
   }
 
   /** Starts the process unless it is running. */
   start(bundle: string): void {
-    if (this.#isRunning) return;
+    if (this.isRunning) return;
     mkdirSync(this.#stateDirectory, { recursive: true });
     rmSync(forwarderFiles.ports.pathIn(this.#stateDirectory), { force: true });
     const log = openSync(forwarderFiles.log.pathIn(this.#stateDirectory), 'a');
@@ -66,9 +69,20 @@ export class PortForwarder {
     await forwarderFiles.addresses.write(this.#stateDirectory, nodes.map(({ ip }) => ip).join());
   }
 
+  /** Resolves when the container reaches exactly these ports of the host's loopback interface. See offer-host.ts. */
+  async allowPorts(ports: readonly number[]): Promise<void> {
+    const directory = this.#stateDirectory;
+    const isApplied = (): boolean => (forwarderFiles.openPorts.read(directory) ?? '') === ports.join();
+    if (ports.length === 0) await forwarderFiles.allowedPorts.remove(directory);
+    else await forwarderFiles.allowedPorts.write(directory, ports.join());
+    if (await poll(isApplied, allowMsMax, 20)) return;
+    const problem = "the cluster's port forwarder has not applied the host's loopback ports";
+    throw new ClusterError('timeout', problem, `see ${forwarderFiles.log.pathIn(directory)}`);
+  }
+
   /** Call this once the container has stopped. Waits until the ports are free, and removes the process's files. */
   async cleanUp(): Promise<void> {
-    await poll(() => !this.#isRunning, exitWaitMs, 50);
+    await poll(() => !this.isRunning, exitWaitMs, 50);
     for (const file of Object.values(forwarderFiles)) rmSync(file.pathIn(this.#stateDirectory), { force: true });
   }
 
@@ -97,12 +111,19 @@ export class PortForwarder {
       open: openPorts,
       pass: relay.pass.bind(relay),
     };
+    const names = [forwarderFiles.addresses.name, forwarderFiles.kubeconfig.name];
+    const watched = { clock: deps.clock, fallbackMs, names };
     try {
       while (!stop.aborted) {
-        const [current, outdated] = [published(), linkSignal(stop)];
-        const timer = setInterval(() => published() !== current && outdated.abort(), pollMs);
+        const outdated = linkSignal(stop);
+        const stopWatching = watchPath(
+          this.#stateDirectory,
+          watched,
+          () => published() !== current && outdated.abort(),
+        );
+        const current = published();
         await new ServiceForwarder({ ...options, nodes: nodes() }, deps).run(outdated.signal).finally(() => {
-          clearInterval(timer);
+          stopWatching();
           outdated.unlink();
         });
       }

@@ -1,10 +1,10 @@
 import { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { abortConnection, splice } from '../../../base/splice.ts';
+import { splice } from '../../../base/splice.ts';
 import { Flow, forwardDatagrams } from '../../../host-network/forwarding/forward-datagrams.ts';
 import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
-import { connectFirst } from '../../../host-network/forwarding/forward.ts';
+import { connectFirst, relayConnections } from '../../../host-network/forwarding/forward.ts';
 import { Multiplexer } from './multiplexer.ts';
 
 /*
@@ -39,25 +39,28 @@ function onDatagram(stream: Duplex, receive: (data: Buffer) => void): void {
   });
 }
 
-/** Connects the streams of `link` to those of their targets that `allows` accepts. Resolves when the link ends. */
-export function serveRelay(link: Duplex, allows: (target: Target) => boolean = () => true): Promise<void> {
-  return new Multiplexer(link, (stream, request) => {
-    const { protocol, targets: requested } = JSON.parse(request) as RelayRequest;
-    const targets = requested.filter(allows);
-    if (protocol === 'udp') {
-      const flow = new Flow(
-        () => targets,
-        (reply) => sendDatagram(stream, reply),
-      );
-      onDatagram(stream, (data) => flow.send(data));
-      stream.on('close', () => flow.close());
-      return;
-    }
-    connectFirst(targets).then(
-      (socket) => splice(socket, stream),
-      () => stream.destroy(),
+/** Connects a stream to those of its targets that `allows` accepts. */
+export function relayStream(stream: Duplex, request: string, allows: (target: Target) => boolean = () => true): void {
+  const { protocol, targets: requested } = JSON.parse(request) as RelayRequest;
+  const targets = requested.filter(allows);
+  if (protocol === 'udp') {
+    const flow = new Flow(
+      () => targets,
+      (reply) => sendDatagram(stream, reply),
     );
-  }).closed;
+    onDatagram(stream, (data) => flow.send(data));
+    stream.on('close', () => flow.close());
+    return;
+  }
+  connectFirst(targets).then(
+    (socket) => splice(socket, stream),
+    () => stream.destroy(),
+  );
+}
+
+/** Connects the streams of `link` to their targets. Resolves when the link ends. */
+export function serveRelay(link: Duplex): Promise<void> {
+  return new Multiplexer(link, (stream, request) => relayStream(stream, request)).closed;
 }
 
 /** Passes connections and datagrams to a relay, which it starts when it first needs one. */
@@ -86,13 +89,7 @@ export class RelayClient {
       forwardDatagrams(server, targets, (reply) => this.#flow(targets, reply));
       return;
     }
-    Object.assign(server, { allowHalfOpen: true }).on('connection', (client) => {
-      client.setNoDelay(true).on('error', () => undefined);
-      this.#open('tcp', targets()).then(
-        (stream) => splice(client, stream),
-        () => abortConnection(client),
-      );
-    });
+    relayConnections(server, () => this.#open('tcp', targets()));
   }
 
   #flow(targets: () => readonly Target[], reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {

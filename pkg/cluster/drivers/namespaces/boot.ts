@@ -11,6 +11,7 @@ import {
   gatewayOf,
   hostAddressOf,
   ipv6AddressOf,
+  sandboxMtu,
   type NodeService,
 } from '../../../cluster-model/contracts/topology.ts';
 import { currentRootfs } from '../../../host/rootfs.ts';
@@ -278,8 +279,10 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   // The kernel removes the link of an earlier boot asynchronously, so it may vanish before this command runs.
   if (existsSync(`${sandboxRoot}/sys/class/net/${link}`))
     await runInSandbox(['ip', 'link', 'del', link]).catch(() => undefined);
-  const peer = ['peer', 'name', 'eth0', 'netns', `${pid}`];
-  await runInSandbox(['ip', 'link', 'add', link, 'up', 'master', 'lab0', 'type', 'veth', ...peer]).catch(
+  // The bridge takes the lowest MTU of its links.
+  const mtu = ['mtu', `${sandboxMtu}`];
+  const peer = ['peer', 'name', 'eth0', ...mtu, 'netns', `${pid}`];
+  await runInSandbox(['ip', 'link', 'add', link, ...mtu, 'up', 'master', 'lab0', 'type', 'veth', ...peer]).catch(
     async (err: unknown) => {
       // If the node has already exited, its log has the cause.
       await waitDuringBoot(boot, () => isRunning(pid, boot.proc) || undefined);

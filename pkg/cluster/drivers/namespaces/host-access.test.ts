@@ -1,83 +1,73 @@
-// Replaces the sandbox with a record of what is opened, relayed and changed in it.
+// Replaces the sandbox with a record of what is opened and changed in it.
 import { sleep } from '../../../base/clock.ts';
 import { runDuringTest, VirtualDependencies } from '../../../base/testing/service-rig.ts';
-import { replaceExports } from '../../../base/testing/simulated-host/simulated-host.ts';
 import { stub } from '../../../base/testing/stub.ts';
 import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
-import type { PortRequest } from '../../../host-network/forwarding/forward-listen.ts';
+import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
 
-const calls: string[] = [];
+const updatePorts = jest.fn<Promise<string[]>, [number[]]>();
 const applyFirewall = jest.fn<Promise<void>, unknown[]>();
 const deps = new VirtualDependencies();
-let rules = '';
-let takenProtocol = '';
+let config: RegistryConfig;
+let hostAddress = 'home';
 
 jest.doMock('node:timers/promises', () => ({
   setTimeout: (delayMs: number, value: unknown, options: { signal: AbortSignal }) =>
     sleep(deps.clock, delayMs, options).then(() => value),
 }));
-jest.doMock('../../../host-network/forwarding/forward-listen.ts', () => ({
-  openPortsThrough: async (_command: unknown, requests: PortRequest[]) =>
-    requests.map(({ protocol, candidates: [port] }) =>
-      protocol === takenProtocol ? undefined : { server: { close: () => calls.push(`close ${port}`) } },
-    ),
+jest.doMock('../../../host-network/forwarding/forward-loopback.ts', () => ({
+  LoopbackPorts: jest.fn(() => ({ update: updatePorts })),
 }));
-replaceExports('host-network/forwarding/forward-loopback', {
-  forwardToLoopback: (_requests: unknown, listeners: unknown[]) => calls.push(`forward ${listeners.length} ports`),
-});
-jest.doMock('../../../host/sandbox-process.ts', () => ({ sandboxPid: () => 7 }));
-jest.doMock('../../../host/toolbox.ts', () => ({ toolboxFor: () => ({ nsenter: () => [] }) }));
-jest.doMock('../../../host-network/uplink/uplink-resolver.ts', () => ({
-  relayQueries: () => calls.push('relay queries'),
-}));
+jest.doMock('../../../host-network/uplink/registry-config.ts', () => ({ readRegistryConfig: () => config }));
 jest.doMock('../../../host-network/uplink/uplink-firewall.ts', () => ({
   applyFirewall,
-  firewallOf: () => undefined,
-  firewallRules: () => rules,
-  runInSandboxNetwork: (_root: string, _pid: number, command: string[]) => calls.push(command.slice(0, 3).join(' ')),
-  uplinkNetwork: { resolver: '192.0.2.53' },
+  firewallOf: ({ network }: RegistryConfig) => network.hostLoopbackPorts ?? [],
+  firewallRules: (ports: number[]) => [hostAddress, ...ports].join(' '),
 }));
 
-async function start(network: object): Promise<() => Promise<void>> {
-  calls.length = 0;
-  deps.logged.length = 0;
-  const { hostAccess } = await import('./host-access.ts');
-  const stop = runDuringTest(hostAccess('/sandbox', stub({ gateway: '192.0.2.1', network }), deps.logger));
-  await settled();
-  return stop;
+function storeConfig(network: object): void {
+  config = stub({ gateway: '192.0.2.1', network });
 }
 
-test("an offline cluster gets the host's chosen ports, but no DNS", async () => {
-  const stop = await start({ offline: true, hostLoopbackPorts: [5432] });
-  expect(calls).toEqual(['forward 2 ports']);
+async function start(network: object) {
+  deps.logged.length = 0;
+  hostAddress = 'home';
+  updatePorts.mockReset().mockResolvedValue([]);
+  applyFirewall.mockReset();
+  storeConfig(network);
+  const { HostAccess } = await import('./host-access.ts');
+  const access = new HostAccess('/sandbox', 7, config, deps.logger);
+  const stop = runDuringTest(access);
+  await settled();
+  return { access, stop };
+}
+
+const appliedRules = (): readonly unknown[] => applyFirewall.mock.calls.map((args) => args[2]);
+
+test("an offline cluster gets the host's chosen ports, and no firewall", async () => {
+  const { access, stop } = await start({ offline: true, hostLoopbackPorts: [5432] });
+  storeConfig({ offline: true, hostLoopbackPorts: [5432, 6379] });
+  await access.reload();
   await stop();
-  expect(calls.slice(1)).toEqual(['close 5432', 'close 5432']);
+  expect(updatePorts.mock.calls).toEqual([[[5432]], [[5432, 6379]], [[]]]);
+  expect(appliedRules()).toEqual([]);
 });
 
-test.each([
-  ['', ['ip addr replace', 'relay queries', 'relay queries'], 0],
-  ['UDP', ['ip addr replace', 'close 53', 'ip addr del'], 1],
-])('answers DNS queries on both protocols or on none, if "%s" is taken', async (protocol, expected, warnings) => {
-  takenProtocol = protocol;
-  await start({ offline: false });
-  takenProtocol = '';
-  expect(calls.slice(1)).toEqual(expected);
-  expect(deps.logged).toHaveLength(warnings);
+test('a reload changes the firewall too, and fails for a port that is taken', async () => {
+  const { access } = await start({ offline: false });
+  storeConfig({ offline: false, hostLoopbackPorts: [5432] });
+  await access.reload();
+  expect(appliedRules()).toEqual(['home 5432']);
+  updatePorts.mockResolvedValueOnce(['5432/UDP']);
+  await expect(access.reload()).rejects.toThrow('cannot listen on 5432/UDP');
 });
 
 test("updates the firewall when the host's address changes, and warns once for each outage", async () => {
   await start({ offline: false });
-  for (rules of ['home', 'office']) {
+  for (hostAddress of ['home', 'office']) {
     applyFirewall.mockRejectedValueOnce(new Error('busy')).mockRejectedValueOnce(new Error('busy'));
     await advanceSeconds(deps.clock, 20);
   }
-  expect(applyFirewall.mock.calls.map((args) => args[2])).toEqual([
-    'home',
-    'home',
-    'home',
-    'office',
-    'office',
-    'office',
-  ]);
+  expect(appliedRules()).toEqual(['home', 'home', 'home', 'office', 'office', 'office']);
   expect(deps.logged).toHaveLength(2);
 });

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, realpathSync } from 'node:fs';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { sandboxMtu } from '../../../cluster-model/contracts/topology.ts';
 import { writeStateFile } from './boot.ts';
 import { addToSandboxCgroup } from '../../../host/cgroups.ts';
 import { lastingCommand } from '../../../host/lingering.ts';
@@ -39,7 +40,7 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
   const flags = [
     '--configure',
     `--cidr=${uplinkNetwork.cidr}`,
-    '--mtu=1500',
+    `--mtu=${sandboxMtu}`,
     '--disable-host-loopback',
     '--ready-fd=3',
   ];

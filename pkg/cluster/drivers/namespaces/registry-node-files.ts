@@ -26,8 +26,6 @@ import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
 const proxyFile = 'coxswain/proxy.env';
-/** deploy/node/init-node.sh looks for it. */
-const offlineFile = 'coxswain/offline';
 /** Go programs trust every file in this directory. */
 const caFile = 'ssl/certs/coxswain-host.pem';
 const hostsDirectory = 'containerd/certs.d';
@@ -104,7 +102,6 @@ export async function writeRegistryFiles(
   const files: Readonly<Record<string, string | false>> = {
     ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
     'resolv.conf': `nameserver ${uplinkNetwork.resolver}\n`,
-    [offlineFile]: network.offline && '',
     [proxyFile]: isPulling && proxyEnvironment(registryUrl, key, directHosts),
     [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
     [loginAdviceFile]: isPulling && loginAdvice(network),

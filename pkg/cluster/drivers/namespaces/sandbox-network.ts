@@ -9,7 +9,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { responseTo } from '../../../base/http/client-response.ts';
 import type { NetworkSettings, EngineHost } from '../../../cluster-model/config/cluster-settings.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../../cluster-model/contracts/node.ts';
 import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../../cluster-model/contracts/topology.ts';
 import { tunFix, tunProblem } from '../../../host/namespace-checks.ts';
@@ -22,11 +22,16 @@ import { startOutboundAccess } from './outbound-access.ts';
 import { firewallOf } from '../../../host-network/uplink/uplink-firewall.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
 import { dashboardUrl, listenForDashboard, listenForForwarder } from './dashboard-port.ts';
-import { needsUplink, readRegistryConfig, uplinkSocket } from '../../../host-network/uplink/registry-config.ts';
+import {
+  needsUplink,
+  readRegistryConfig,
+  reloadPortsPath,
+  uplinkSocket,
+} from '../../../host-network/uplink/registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
-import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
+import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
 import { advice, coxswain } from '../../../base/advice.ts';
 
 /** The properties of a cluster that its network depends on. */
@@ -95,12 +100,36 @@ export class SandboxNetwork {
   async isHubUnreachable(): Promise<boolean> {
     const key = readRegistryConfig(this.#paths.root)?.key;
     if (this.#wanted.offline || key === undefined) return false;
+    return (await this.#askUplink('/docker-hub', key).catch(() => 'unknown')) === 'unreachable';
+  }
+
+  /** Waits until the uplink process has started, and returns the text of its response. */
+  async #askUplink(urlPath: string, key: string): Promise<string> {
     const socketPath = this.#uplinkSocket;
     await poll(() => canConnect({ path: socketPath }), uplinkStartMsMax, 50);
-    const asking = responseTo(
-      request({ socketPath, path: '/docker-hub', headers: { [keyHeader]: key }, agent: false }),
+    const response = await responseTo(
+      request({ socketPath, path: urlPath, headers: { [keyHeader]: key }, agent: false }),
     );
-    return (await asking.then(text).catch(() => 'unknown')) === 'unreachable';
+    const body = await text(response);
+    if (response.statusCode !== 200) throw new Error(body);
+    return body;
+  }
+
+  /** Gives a running cluster the requested loopback ports. The connections to the ports that remain stay open. */
+  async applyLoopbackPorts(): Promise<void> {
+    const { root } = this.#paths;
+    if (this.#sandboxPid === undefined) throw notRunningError();
+    const config = this.#config;
+    const { hostLoopbackPorts } = this.#wanted;
+    const hasUplink = await canConnect({ path: this.#uplinkSocket });
+    const network = { ...withoutLoopbackPorts(config.network), ...(hostLoopbackPorts && { hostLoopbackPorts }) };
+    await sandboxFiles.registry.write(root, { ...config, network });
+    if (!hasUplink && !needsUplink(network)) return;
+    if (!hasUplink) this.#startUplink();
+    await this.#askUplink(reloadPortsPath, config.key ?? '').catch((cause: unknown) => {
+      const problem = `cannot apply the host's loopback ports: ${errorMessage(cause)}`;
+      throw new ClusterError('command-failed', problem, `see ${sandboxLog(root, 'uplink')}`, { cause });
+    });
   }
 
   get dashboardUrl(): string | undefined {
@@ -113,7 +142,9 @@ export class SandboxNetwork {
 
   /** Whether running nodes must restart to get the requested settings. */
   get needsRestart(): boolean {
-    return this.#sandboxPid !== undefined && !isDeepStrictEqual(this.#wanted, this.#present);
+    if (this.#sandboxPid === undefined) return false;
+    const present = this.#present;
+    return !isDeepStrictEqual(withoutLoopbackPorts(this.#wanted), present && withoutLoopbackPorts(present));
   }
 
   /** Throws ClusterError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
@@ -178,8 +209,12 @@ export class SandboxNetwork {
   async repair(progress: (detail: string) => void): Promise<void> {
     const network = this.#wanted;
     const config = this.#config;
-    if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) this.#startUplink();
     if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(config);
+    if (network.hostLoopbackPorts !== undefined || config.network.hostLoopbackPorts !== undefined) {
+      await this.applyLoopbackPorts();
+    } else if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) {
+      this.#startUplink();
+    }
     if (await isListening(this.#options.cluster().hostPort)) return;
     progress('restarting the port forwarder');
     await this.#withListeners((listeners) => Promise.resolve(this.#startForwarder(listeners)));
@@ -253,6 +288,11 @@ export class SandboxNetwork {
     const flags = ['--lab-dir', this.#paths.root, '--listen', this.#uplinkSocket];
     spawnOnHost(this.#paths, 'uplink', ['internal', 'uplink', ...flags]);
   }
+}
+
+/** Returns the settings that apply only when the nodes boot. */
+function withoutLoopbackPorts({ hostLoopbackPorts: _, ...others }: NetworkSettings): NetworkSettings {
+  return others;
 }
 
 function listenForRegistry(port: number | undefined, address?: string): Promise<Server | undefined> {

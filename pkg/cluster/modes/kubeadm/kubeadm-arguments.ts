@@ -4,6 +4,7 @@ import { gitVersionOf } from '../../../base/kubernetes-version.ts';
 import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
 import { isAtOrBelow, mountsOfNode } from '../../../cluster-model/config/cluster-settings.ts';
 import { argsOf, type ComponentName } from '../../../cluster-model/config/component-settings.ts';
+import { internalCertificateNames } from '../../../cluster-model/contracts/internal-server.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { sharedDiskDocuments, sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
 import { apiPort, hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
@@ -77,6 +78,7 @@ export async function initArguments(
     ...(allInOne ? { AllInOne: true } : hasOneMember && { SingleEtcdMember: true }),
     ...(settings.kindName !== undefined && { KindAddOns: true }),
   };
+  const certSANs = [...extraSans, ...internalCertificateNames(settings.kindName)];
   const config = await configFlag(control, settings, [
     {
       kind: 'InitConfiguration',
@@ -92,7 +94,7 @@ export async function initArguments(
       // The API server's certificate and the address of the DNS Service depend on the Service range.
       networking: { podSubnet: pods.join(), serviceSubnet: services.join() },
       featureGates: Object.keys(featureGates).length === 0 ? undefined : featureGates,
-      apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
+      apiServer: { certSANs, ...staticPod(settings, 'kube-apiserver') },
       controllerManager: staticPod(settings, 'kube-controller-manager'),
       scheduler: staticPod(settings, 'kube-scheduler'),
       etcd: { local: { extraArgs: argsOf(settings, 'etcd') } },

@@ -16,6 +16,8 @@ import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken } from './join-token.ts';
 import { hasFile } from '../../readiness/node-commands.ts';
 import { releaseLeases } from './release-leases.ts';
+import { internalCertificateNames } from '../../../cluster-model/contracts/internal-server.ts';
+import { addCertificateNames } from './certificate-names.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
 import { requireForwardedPort, requireNoStaleNodes, tlsServerName } from './user-control-plane.ts';
@@ -87,6 +89,10 @@ export class KubeadmBootstrap implements Bootstrap {
           renewControlPlanes(this.#otherControlPlanes),
           renewKubelets(nodes, control, options.clock.nowMs()),
         ]);
+      if (this.#isExisting) {
+        const names = internalCertificateNames(options.spec.kindName);
+        await Promise.all(nodes.filter(isControlPlane).map((node) => addCertificateNames(node, names)));
+      }
       this.#connected = this.#connect(await this.#writeKubeconfig(), options.clock);
       await this.#watching([control], apiComponents, (signal) => this.#waitForApi(signal));
     });

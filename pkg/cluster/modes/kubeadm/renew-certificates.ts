@@ -3,7 +3,7 @@ import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { attempt, errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { hasFile, mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
+import { hasFile, mustExec, readFileIfExists, type NodeCommandOptions } from '../../readiness/node-commands.ts';
 import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
 
 /** kubeadm's certificates are valid for a year, and an upgrade renews them. */
@@ -25,6 +25,18 @@ async function hasExpiringCertificate(control: ClusterNode, fix: Advice): Promis
   return pems.some((pem) => expiryMs(pem ?? '') < Date.now() + renewBeforeDays * dayMs);
 }
 
+/** Stops the containers whose names match a pattern. The kubelet starts them again. */
+export async function restartContainers(
+  node: ClusterNode,
+  pattern: string,
+  options: NodeCommandOptions,
+): Promise<void> {
+  // Just after a boot the runtime may not be up yet, and then it has no containers to restart.
+  const { stdout } = await node.exec(['crictl', 'ps', '-q', '--name', pattern]);
+  const containers = stdout.split('\n').filter((id) => id !== '');
+  if (containers.length > 0) await mustExec(node, ['crictl', 'stop', ...containers], options);
+}
+
 /**
  * Renews the certificates of a control-plane node if one has expired or will soon: the cluster may have been stopped
  * for months. The control-plane containers are restarted to load the new certificates.
@@ -34,10 +46,7 @@ export async function renewIfExpiring(control: ClusterNode): Promise<void> {
   if (!(await hasExpiringCertificate(control, fix))) return;
   try {
     await mustExec(control, ['kubeadm', 'certs', 'renew', 'all'], { fix });
-    // Just after a boot the runtime may not be up yet, and then it has no containers to restart.
-    const { stdout } = await control.exec(['crictl', 'ps', '-q', '--name', controlPlaneContainers]);
-    const containers = stdout.split('\n').filter((id) => id !== '');
-    if (containers.length > 0) await mustExec(control, ['crictl', 'stop', ...containers], { fix });
+    await restartContainers(control, controlPlaneContainers, { fix });
   } catch (cause) {
     throw new ClusterError(
       'command-failed',

@@ -186,6 +186,10 @@ export class NamespacesBackend implements ClusterBackend {
     throw new ClusterError('bad-file', message, advice`run ${coxswain('start')} to build it again`);
   }
 
+  applyLoopbackPorts(): Promise<void> {
+    return this.driver.network.applyLoopbackPorts();
+  }
+
   async stop(force: boolean): Promise<ShutdownResult> {
     const result = await shutDown(this.#options, this.#context.host, force);
     if (!result.isForced) {

@@ -48,6 +48,7 @@ import { SnapshotStore } from './snapshot-store.ts';
 import type { ControlPlaneSettings, CoreInternals } from '../../../../embedded/core.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
 import { freezeCgroup, thawCgroup } from '../../../../host/cgroups.ts';
+import { internalWildcard } from '../../../../cluster-model/contracts/internal-server.ts';
 import { pathExists } from '../../../../cluster-model/state/stored-file.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
@@ -181,7 +182,7 @@ export async function runFirstNode(
   const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images, mounts));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
-    [address, nthAddress(ranges.services[0], 1), nodeName, ...options.tlsSans],
+    [address, nthAddress(ranges.services[0], 1), nodeName, internalWildcard, ...options.tlsSans],
     saved?.keys.authority ?? (await readExistingCa()),
   );
   const adminKey = awaitedLater(adminCertificateOf(identity.ca).prepare());
