@@ -60,8 +60,9 @@ export class AnnotationValues {
     return text === undefined ? undefined : Number(text);
   }
 
-  durationMs(name: string): number | undefined {
-    const text = this.matching(name, /^\d+s?$/, 'a number of seconds');
+  /** ingress-nginx accepts no unit. */
+  durationMs(name: string, isNginx: boolean): number | undefined {
+    const text = this.matching(name, isNginx ? /^\d+$/ : /^\d+s?$/, 'a number of seconds');
     return text === undefined ? undefined : Number.parseInt(text, 10) * 1000;
   }
 

@@ -34,7 +34,9 @@ function retries(values: AnnotationValues, isNginx: boolean, readTimeoutMs: numb
   );
   if (other !== undefined) throw new InvalidAnnotation('proxy-next-upstream', `${other} is not supported`);
   // Only timeouts take long enough to use up the time for retries.
-  const timeoutsAllowed = Math.ceil((values.durationMs('proxy-next-upstream-timeout') || Infinity) / readTimeoutMs);
+  const timeoutsAllowed = Math.ceil(
+    (values.durationMs('proxy-next-upstream-timeout', isNginx) || Infinity) / readTimeoutMs,
+  );
   const failures = retriedFailures.filter((failure) => conditions.includes(failure));
   const count = conditions.includes('off') ? 0 : (tries || nginxTries) - 1;
   return {
@@ -47,13 +49,14 @@ function retries(values: AnnotationValues, isNginx: boolean, readTimeoutMs: numb
 /** Returns the settings of a backend, without its servers and actions. */
 export function backendSettings(values: AnnotationValues, isNginx: boolean): Backend {
   const protocol = values.matching('backend-protocol', /^(?:HTTP|GRPC)S?$/i, 'HTTP, HTTPS, GRPC or GRPCS');
-  const serverTimeoutMs = values.durationMs('proxy-read-timeout');
+  const serverTimeoutMs = values.durationMs('proxy-read-timeout', isNginx);
   const hashKey = values.text('upstream-hash-by');
   return {
     protocol: protocols[protocol?.toUpperCase() ?? (isNginx ? 'HTTP' : '')],
     serverTimeoutMs,
     tunnelTimeoutMs: serverTimeoutMs ?? (isNginx ? nginxReadTimeoutMs : undefined),
-    connectTimeoutMs: values.durationMs('proxy-connect-timeout') || (isNginx ? nginxConnectTimeoutMs : undefined),
+    connectTimeoutMs:
+      values.durationMs('proxy-connect-timeout', isNginx) || (isNginx ? nginxConnectTimeoutMs : undefined),
     stickyCookie: stickyCookie(values, isNginx),
     hashKey: hashKey === undefined ? undefined : validTemplate('upstream-hash-by', parseValueTemplate(hashKey)),
     retries: retries(values, isNginx, serverTimeoutMs || nginxReadTimeoutMs),

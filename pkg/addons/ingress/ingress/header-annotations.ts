@@ -63,15 +63,15 @@ function responseReplacements(values: AnnotationValues): readonly Action[] {
 }
 
 export function headerActions(values: AnnotationValues, snippet: Snippet): Readonly<Record<Side, readonly Action[]>> {
-  const request = Object.entries({ Host: 'upstream-vhost', Connection: 'connection-proxy-header' }).flatMap(
-    ([name, annotation]): readonly Action[] => {
-      const text = values.text(annotation);
-      if (text === undefined) return [];
-      return [
-        { kind: 'format-header', on: 'request', name, value: validTemplate(annotation, parseValueTemplate(text)) },
-      ];
-    },
-  );
+  const request: Action[] = [];
+  const host = values.text('upstream-vhost');
+  if (host !== undefined) {
+    const value = validTemplate('upstream-vhost', parseValueTemplate(host));
+    request.push({ kind: 'format-header', on: 'request', name: 'Host', value });
+  }
+  const connection = values.matching('connection-proxy-header', /^(?:close|keep-alive)$/, 'close or keep-alive');
+  if (connection !== undefined)
+    request.push({ kind: 'set-header', on: 'request', name: 'Connection', value: connection });
   return {
     request: [...snippet.requestHeaders, ...request],
     response: [...responseReplacements(values), ...snippet.responseHeaders],

@@ -28,10 +28,10 @@ const variables: ReadonlyMap<string, Variable> = new Map([
 
 /** Whether a text has a variable that depends on the rule, and not on the request. */
 export const hasRuleVariable = (text: string): boolean =>
-  /\$\{?(?:namespace|ingress_name|service_name|service_port)/.test(text);
+  /\$\{?(?:namespace|ingress_name|service_name|service_port)/i.test(text);
 
 function fixedPart(name: string): TemplatePart | undefined {
-  const variable = variables.get(name);
+  const variable = variables.get(name.toLowerCase());
   return variable && { variable };
 }
 

@@ -227,7 +227,7 @@ const headers: readonly Row[] = [
   },
   {
     name: 'upstream-vhost',
-    annotations: { 'upstream-vhost': 'inner.$host' },
+    annotations: { 'upstream-vhost': 'inner.$Host' },
     exchanges: [['/', { result: 'web /', seen: { host: 'inner.HOST', 'x-forwarded-host': 'HOST' } }]],
   },
   {
@@ -284,6 +284,11 @@ const headers: readonly Row[] = [
     name: 'connection-proxy-header',
     annotations: { 'connection-proxy-header': 'close' },
     exchanges: [['/', { result: 'web /', seen: { connection: 'close' } }]],
+  },
+  {
+    name: 'the proxy omits Connection: keep-alive, which is the default of HTTP/1.1',
+    annotations: { 'connection-proxy-header': 'keep-alive' },
+    exchanges: [['/', { result: 'web /', seen: { connection: undefined } }]],
   },
   {
     name: 'custom-headers has no variables',
@@ -375,6 +380,7 @@ const limits: readonly Row[] = [
     exchanges: [[chunked(1024 ** 2 + 1), 413]],
     event: 'proxy-body-size is ignored',
   },
+  { name: 'a timeout has no unit', annotations: { 'proxy-read-timeout': '9s' }, exchanges: [['/', 'web /']], event: 'not a number of seconds' },
   {
     name: 'a read timeout',
     annotations: { 'proxy-read-timeout': '1', 'proxy-send-timeout': '600', 'proxy-next-upstream': 'off' },
@@ -402,7 +408,7 @@ const limits: readonly Row[] = [
   { name: 'limit-rps', annotations: { 'limit-rps': '1', 'limit-burst-multiplier': '0', 'limit-allowlist': '127.0.0.1' }, exchanges: [['/', 'web /'], ['/', 'web /']] },
   {
     name: 'the paths of an Ingress share a rate limit',
-    annotations: { 'limit-rpm': '1', 'limit-burst-multiplier': '2', 'limit-connections': '1' },
+    annotations: { 'limit-rpm': '1', 'limit-burst-multiplier': '2', 'limit-connections': '9' },
     paths: ['/', '/api Prefix api'],
     exchanges: [['/', 'web /'], ['/api', 'api /api'], ['/', 'web /'], ['/api', 503]],
   },
