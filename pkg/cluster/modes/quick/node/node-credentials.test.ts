@@ -42,6 +42,9 @@ afterAll(async () => {
 
 test('each component of a node has only its own permissions', async () => {
   await grantNodeNetwork(admin);
+  // A restored cluster can have a role with fewer rules.
+  const name = 'system:node-network';
+  await admin.raw('PUT', `/apis/rbac.authorization.k8s.io/v1/clusterroles/${name}`, { metadata: { name }, rules: [] });
   await grantNodeNetwork(admin);
   const joined = path.join(root, 'node.conf');
   writeFileSync(joined, await nodeKubeconfig(identity, plane.url, 'w1'));

@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import type { ApiClient } from '../../../../client/api-client.ts';
-import { ignoreCodes } from '../../../../client/client-error.ts';
 import type { Identity } from '../../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../../kubeadm/cluster/node-daemons.ts';
 import { kubeadmPaths } from '../../../../kubeadm/config/constants.ts';
@@ -62,7 +61,7 @@ export async function splitKubeconfig(file: string, disk = new NodeFiles()): Pro
 }
 
 /**
- * Creates the RBAC role of node-network. The other roles are built in.
+ * Creates the RBAC role of node-network, or updates that of a restored cluster. The other roles are built in.
  */
 export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<void> {
   const apiGroup = 'rbac.authorization.k8s.io';
@@ -76,7 +75,7 @@ export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<
     },
   };
   for (const [resource, object] of Object.entries(objects))
-    await client.raw('POST', `/apis/${apiGroup}/v1/${resource}`, object).catch(ignoreCodes('alreadyExists'));
+    await client.raw('PUT', `/apis/${apiGroup}/v1/${resource}/${networkUser}`, object);
 }
 
 /** Returns the CA that `coxswain reset` has left on the node, if there is one. */
