@@ -11,7 +11,7 @@ import type { Action, Backend, Side } from '../model.ts';
 import { isNginxAnnotation } from './annotation-names.ts';
 import { AnnotationValues, InvalidAnnotation, localName, validTemplate } from './annotation-values.ts';
 import { backendSettings } from './backend-annotations.ts';
-import { errorSettings, type ErrorSettings } from './default-backend.ts';
+import { errorSettings, type ErrorSettings } from './error-annotations.ts';
 import { crossOrigin, headerActions } from './header-annotations.ts';
 import { readServerSnippet, readSnippet, type ServerSnippet, type Snippet } from './snippets.ts';
 import { absoluteUrl, parseUrlTemplate } from './templates.ts';
