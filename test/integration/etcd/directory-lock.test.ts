@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { socketsIn } from '../../../pkg/base/files/socket-lock.ts';
 import { silentLogger, type Logger } from '../../../pkg/base/log.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { describeWith, linux } from '../../../pkg/base/testing/host-features.ts';
@@ -83,6 +84,16 @@ describeWith(linux)('on Linux', () => {
     expect(readdirSync(data)).toEqual([]);
   });
 
+  test('on a file system without sockets, the directory is still locked in this network namespace', async () => {
+    const data = path.join(root, 'shared-folder');
+    mkdirSync(data);
+    const sockets = { ...socketsIn(data), listen: () => Promise.reject(new Error('EPERM')) };
+    const first = await announce(data, optionsWith(), sockets);
+    expect(await announce(data, optionsWith(), sockets)).toHaveProperty('holders');
+    expect(first).toHaveProperty('release');
+    if ('release' in first) await first.release();
+  });
+
   test('a killed process leaves no lock', async () => {
     const data = path.join(root, 'killed');
     mkdirSync(data);
@@ -91,7 +102,7 @@ describeWith(linux)('on Linux', () => {
     await new Promise((resolve) => {
       child.stdout.once('data', resolve);
     });
-    expect(await announce(data, optionsWith())).toHaveProperty('holder');
+    expect(await announce(data, optionsWith())).toHaveProperty('holders');
     const gone = new Promise((resolve) => {
       child.once('exit', resolve);
     });

@@ -1,4 +1,4 @@
-import type { DirectorySockets } from '../../../pkg/etcd/directory-lock.ts';
+import type { DirectorySockets } from '../../../pkg/base/files/socket-lock.ts';
 import type { Life, World } from './world.ts';
 
 interface Listener {
@@ -46,7 +46,7 @@ export class SimSockets {
         const closed = new Promise<void>((resolve) => {
           listener.connections.push(() => this.#world.after(0, life, 'lock is free', resolve));
         });
-        return { holder: { ended: () => closed } };
+        return { ended: () => closed, leave: () => undefined };
       },
     };
   }

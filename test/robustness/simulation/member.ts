@@ -1,6 +1,7 @@
 import { must } from '../../../pkg/base/assert.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
-import { announceWhenFree, type DirectoryLock, type DirectorySockets } from '../../../pkg/etcd/directory-lock.ts';
+import type { DirectoryLock, DirectorySockets } from '../../../pkg/base/files/socket-lock.ts';
+import { announceWhenFree } from '../../../pkg/etcd/directory-lock.ts';
 import { silenceMaxMs } from '../../../pkg/etcd/peer/snapshot-progress.ts';
 import type { Message, MemberId } from '../../../pkg/etcd/raft/types.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
