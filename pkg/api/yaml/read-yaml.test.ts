@@ -78,15 +78,22 @@ test.each([
   ['a byte-order mark', Buffer.from(`\ufeff${clean}`)],
   ['UTF-16LE', utf16(`\ufeff${clean}`)],
   ['UTF-16BE', utf16(`\ufeff${clean}`).swap16()],
-  ['UTF-16 without a mark', utf16(clean)],
-  ['UTF-32LE', utf32(`\ufeff${clean}`)],
-  ['UTF-32BE', utf32(clean).swap32()],
   ['a comment in Latin-1', Buffer.concat([Buffer.from('# Zürich\n', 'latin1'), Buffer.from(clean)])],
   ['separators around it', Buffer.from(`%YAML 1.1\n---\n${clean}---\n`)],
 ])('reads a file with %s', (_, bytes) => {
   const value = { name: 'Zürich 😀', script: 'a\nb\n' };
   expect(readYaml(bytes)).toEqual(value);
   expect(documents(bytes)).toEqual([value]);
+});
+
+test.each([
+  ['UTF-16LE without a mark', utf16(clean)],
+  ['UTF-16BE without a mark', utf16(clean).swap16()],
+  ['UTF-16 of ASCII without a mark', utf16('a: 1')],
+  ['UTF-32LE', utf32(`\ufeff${clean}`)],
+  ['UTF-32BE', utf32(`\ufeff${clean}`).swap32()],
+])('names the encoding of a file in %s', (_, bytes) => {
+  expect(() => readYaml(bytes)).toThrow(/UTF-32, or in UTF-16 without a byte order mark; save it with UTF-8/);
 });
 
 test('names the line of a value in a code page', () => {

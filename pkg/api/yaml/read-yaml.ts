@@ -4,7 +4,7 @@
  * bytes of a file, so that it can detect the encoding. No other module parses YAML.
  */
 import { compareUtf8 } from '../../base/bytes.ts';
-import { decodeText } from '../../base/files/decode-text.ts';
+import { decodeText, EncodingError } from '../../base/files/decode-text.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { endOfString } from '../../base/json-text.ts';
 import { runSliced, type Sliced } from '../../base/work.ts';
@@ -116,8 +116,9 @@ function decode(input: Uint8Array | string): { decoded: string; isValid: boolean
   if (typeof input === 'string') return { decoded: input, isValid: true };
   try {
     return { decoded: decodeText(input), isValid: true };
-  } catch {
-    return { decoded: new TextDecoder().decode(input), isValid: false };
+  } catch (err) {
+    if (err instanceof EncodingError) throw new YamlError('encoding', err.message);
+    return { decoded: decodeText(input, { isLenient: true }), isValid: false };
   }
 }
 

@@ -1,35 +1,26 @@
-/** Detects UTF-16 and UTF-32 by the byte-order mark, or else by the zero bytes around the first ASCII character. */
-function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be' {
-  const [a, b, c, d] = bytes;
-  if (a === 0 && b === 0 && (c === 0 || c === 0xfe) && d !== 0) return 'utf-32be';
-  if (a !== 0 && (b === 0 || (a === 0xff && b === 0xfe)) && c === 0 && d === 0) return 'utf-32le';
-  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0)) return 'utf-16be';
-  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && d === 0)) return 'utf-16le';
-  return 'utf-8';
+/** A file has an encoding that cannot be read at all, not even in part. */
+export class EncodingError extends Error {
+  override readonly name = 'EncodingError';
 }
 
-function decodeUtf32(bytes: Uint8Array, littleEndian: boolean): string {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const units = new DataView(new ArrayBuffer(bytes.length));
-  let end = 0;
-  for (let at = 0; at < bytes.length; at += 4) {
-    const character = String.fromCodePoint(view.getUint32(at, littleEndian));
-    for (let unit = 0; unit < character.length; unit++, end += 2)
-      units.setUint16(end, character.charCodeAt(unit), true);
-  }
-  return new TextDecoder('utf-16le', { fatal: true }).decode(new Uint8Array(units.buffer, 0, end));
-}
+const encodingsByMark: Readonly<Record<string, string>> = { '255,254': 'utf-16le', '254,255': 'utf-16be' };
 
 /**
- * Decodes a text file in UTF-8, UTF-16 or UTF-32, without its byte-order mark. Throws on any other encoding, because a
- * guessed code page would change names silently.
+ * Decodes a text file, without its byte order mark. It is UTF-8 unless that mark says UTF-16: a guessed encoding would
+ * change names silently. Invalid bytes are an error, or with `isLenient` become U+FFFD.
  */
-export function decodeText(bytes: Uint8Array): string {
-  const encoding = encodingOf(bytes);
+export function decodeText(bytes: Uint8Array, { isLenient = false } = {}): string {
+  const marked = encodingsByMark[bytes.subarray(0, 2).join()];
+  const hasZero = marked === undefined ? bytes.subarray(0, 32).includes(0) : bytes[2] === 0 && bytes[3] === 0;
+  if (hasZero) {
+    throw new EncodingError(
+      'the file has zero bytes, as in UTF-32, or in UTF-16 without a byte order mark; save it with UTF-8 encoding',
+    );
+  }
+  const encoding = marked ?? 'utf-8';
   try {
-    if (encoding === 'utf-32le' || encoding === 'utf-32be') return decodeUtf32(bytes, encoding === 'utf-32le');
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return new TextDecoder(encoding, { fatal: !isLenient }).decode(bytes);
   } catch (cause) {
-    throw new Error('the file is not valid UTF-8; save it with UTF-8 encoding', { cause });
+    throw new Error(`the file is not valid ${encoding.toUpperCase()}; save it with UTF-8 encoding`, { cause });
   }
 }

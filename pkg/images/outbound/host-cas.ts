@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
 import { certificateBlocks, pemText } from '../../base/x509/pem.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { invokingUser, type Environment } from '../../host/host-user.ts';
@@ -29,7 +30,8 @@ const pathsIn = (directory: string): readonly string[] =>
 async function readCaFile(file: string): Promise<readonly string[]> {
   try {
     const bytes = await readFile(file);
-    const blocks = certificatesIn(bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8'));
+    const isDer = bytes[0] === 0x30 && (bytes[1] ?? 0) > 0x80;
+    const blocks = isDer ? [] : certificatesIn(decodeText(bytes, { isLenient: true }));
     return (blocks.length > 0 ? blocks : [bytes]).map((block) => new X509Certificate(block).toString().trim());
   } catch (cause) {
     throw new ClusterError(

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { decodeText } from '../../../base/files/decode-text.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { readBlocks, type CorefileSource } from './blocks.ts';
 import { serverConfigs, type ServerConfig } from './server-config.ts';
@@ -17,16 +18,11 @@ export interface LoadedCorefile {
   readonly parse: () => readonly ServerConfig[];
 }
 
-/** Files saved on Windows may be encoded in UTF-16. */
-function textOf(bytes: Buffer): string {
-  return bytes[0] === 0xff && bytes[1] === 0xfe ? bytes.toString('utf16le', 2) : bytes.toString('utf8');
-}
-
 /** Reads a Corefile and its imports. Throws when the file cannot be read; syntax errors are thrown by `parse`. */
 export function loadCorefile(file: string, options: LoadOptions): LoadedCorefile {
   let text: string;
   try {
-    text = textOf(readFileSync(file));
+    text = decodeText(readFileSync(file), { isLenient: true });
   } catch (cause) {
     throw new Error(`cannot read the Corefile ${file}: ${errorMessage(cause)}`, { cause });
   }
@@ -34,7 +30,7 @@ export function loadCorefile(file: string, options: LoadOptions): LoadedCorefile
   const importFiles = (pattern: string, from: string): readonly CorefileSource[] => {
     const sources = filesOf(path.resolve(path.dirname(from), pattern)).map((name) => ({
       file: name,
-      text: textOf(readFileSync(name)),
+      text: decodeText(readFileSync(name), { isLenient: true }),
     }));
     for (const source of sources) hash.update(source.text);
     return sources;
@@ -77,7 +73,7 @@ function filesOf(pattern: string): readonly string[] {
 
 function readNameservers(file: string): readonly string[] | undefined {
   if (!existsSync(file)) return undefined;
-  return textOf(readFileSync(file))
+  return decodeText(readFileSync(file), { isLenient: true })
     .split(/\r\n?|\n/)
     .flatMap((line) => {
       const [word, address] = line.trim().split(/\s+/);
