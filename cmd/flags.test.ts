@@ -55,7 +55,7 @@ describe('checkFlags', () => {
     checkFlags(parse(flagTables['kube-controller-manager'].rows, ...line.split(' ')));
   test.each([
     '--min-resync-period=720m',
-    '--leader-elect true --use-service-account-credentials True',
+    '--leader-elect --use-service-account-credentials=True',
     '--profiling=False --cluster-name=kind --logging-format=text',
     '-v=4 --namespace_sync_period 10s --leader-elect=0 --version=false',
   ])('%s is silent', (line) => {
@@ -73,6 +73,9 @@ describe('checkFlags', () => {
     ['--attach-detach-reconcile-sync-period=10ms', '"10ms" must be at least 1000ms'],
     ['--logging-format=xml', '"xml" must be one of text, json'],
     ['--leader-elect false', '"false" is not a flag'],
+    ['--leader-elect true', 'write --leader-elect=true'],
+    ['--kubeconfg=a', 'unknown flag: --kubeconfg; did you mean --kubeconfig?'],
+    ['--kubeconfig', 'flag needs an argument: --kubeconfig'],
   ])('%s is rejected', (line, message) => {
     expect(() => check(line)).toThrow(message);
   });

@@ -1,4 +1,4 @@
-import { parseArgs } from 'node:util';
+import { type FlagSyntax as Syntax, isSpelled, scanFlags } from '../../pkg/base/flags/scan-flags.ts';
 import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.ts';
 import type { FlagSyntax } from '../../pkg/cluster-model/settings/setting.ts';
 import { otherToolsHint } from './other-tools.ts';
@@ -54,47 +54,45 @@ export class CommandLine {
 }
 
 export function flagOf(command: CommandRow, word: string): FlagRow | undefined {
-  return command.flags.find(({ name, short }) => word === `--${name}` || (short !== undefined && word === `-${short}`));
+  return command.flags.find((flag) => isSpelled(flag, word));
 }
 
-function checkedValue({ name, value: placeholder, bare }: FlagRow, text: string | undefined): string {
-  if (placeholder === undefined) {
-    if (text === undefined || text === 'true' || text === 'false') return text ?? 'true';
+function checkedValue({ name, value: placeholder }: FlagRow, text: string): string {
+  if (placeholder === undefined && text !== 'true' && text !== 'false') {
     throw new OptionError(`--${name}: must be true or false, not "${text}"`);
   }
-  const value = text ?? bare ?? '';
-  if (value === '') throw new OptionError(`--${name} needs a value: ${placeholder}`);
-  return value;
+  if (text === '') throw new OptionError(`--${name} needs a value: ${placeholder}`);
+  return text;
+}
+
+/** A flag with an optional value takes the next word only if that is a number. */
+function withSyntax(flag: FlagRow): FlagRow & Syntax {
+  if (flag.value === undefined) return { ...flag, impliedValue: 'true' };
+  return { ...flag, impliedValue: flag.bare, optionalValue: /^\d+$/ };
 }
 
 /** Parses the arguments after the command name. Returns 'help' for --help or -h. */
 export function parseCommandLine(command: CommandRow, words: readonly string[]): CommandLine | 'help' {
-  // A flag with an optional value takes the next word only if that is a number.
-  const isBare = ({ name, bare }: FlagRow): boolean =>
-    bare !== undefined && !words.some((word, at) => word === `--${name}` && /^\d+$/.test(words[at + 1] ?? ''));
-  const options = command.flags.map((flag) => {
-    const type = flag.value === undefined || isBare(flag) ? 'boolean' : 'string';
-    return [flag.name, { type, ...(flag.short !== undefined && { short: flag.short }) }] as const;
-  });
-  const { tokens } = parseArgs({ args: [...words], options: Object.fromEntries(options), strict: false, tokens: true });
-  const [args, values] = [[] as string[], new Map<string, readonly string[]>()];
-  for (const token of tokens) {
-    if (command.passesThrough === true && token.kind === 'option-terminator')
-      return new CommandLine(args, words.slice(token.index + 1), values);
-    if (command.passesThrough === true && token.kind === 'positional' && args.length > 0)
-      return new CommandLine(args, words.slice(token.index), values);
-    if (token.kind === 'positional') args.push(token.value);
-    if (token.kind !== 'option') continue;
-    if (token.rawName === '--help' || token.rawName === '-h') return 'help';
-    const flag = flagOf(command, token.rawName);
-    if (flag === undefined) throw new OptionError(`unknown flag ${token.rawName}${otherToolsHint(token.rawName)}`);
-    if (flag.value === undefined && token.value === undefined)
+  const flags = command.flags.map(withSyntax);
+  const args: string[] = [];
+  const values = new Map<string, readonly string[]>();
+  for (const token of scanFlags(words, (spelling) => flags.find((flag) => isSpelled(flag, spelling)))) {
+    if (token.kind === '--' || token.kind === 'argument') {
+      const isPassed = command.passesThrough === true && (token.kind === '--' || args.length > 0);
+      if (isPassed) return new CommandLine(args, token.kind === '--' ? token.rest : words.slice(token.index), values);
+      args.push(...(token.kind === '--' ? token.rest : [token.value]));
+      continue;
+    }
+    if (token.spelling === '--help' || token.spelling === '-h') return 'help';
+    if (token.kind === 'unknown')
+      throw new OptionError(`unknown flag ${token.spelling}${otherToolsHint(token.spelling)}`);
+    const { flag } = token;
+    const hasValue = token.kind === 'flag' && !(token.source === 'next word' && token.value.startsWith('--'));
+    if (hasValue && token.source === 'implied' && flag.value === undefined) {
       rejectSeparateBoolean(`--${flag.name}`, words[token.index + 1]);
-    const isNextFlag = token.inlineValue === false && token.value.startsWith('--');
-    // In -n=dev, the "=" is not part of the value.
-    const text = token.inlineValue === true && token.rawName.length === 2 ? token.value.replace(/^=/, '') : token.value;
+    }
     const earlier = flag.repeats === true ? (values.get(flag.name) ?? []) : [];
-    values.set(flag.name, [...earlier, checkedValue(flag, isNextFlag ? '' : text)]);
+    values.set(flag.name, [...earlier, checkedValue(flag, hasValue ? token.value : '')]);
   }
   const surplus = args[command.argumentsMax ?? Infinity];
   if (surplus !== undefined) throw new OptionError(`unexpected argument "${surplus}"`);

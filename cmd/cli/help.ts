@@ -1,3 +1,4 @@
+import { wrapText } from '../../pkg/base/wrap-text.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import { imageGroup } from './command-names.ts';
@@ -7,8 +8,7 @@ const width = 100;
 
 /** Wraps text, indenting every line but the first by `indent` spaces. */
 export function wrapped(text: string, indent: number, columns = width): string {
-  const lines = text.match(new RegExp(`\\S.{0,${columns - indent - 1}}(?=\\s|$)|\\S+`, 'g')) ?? [];
-  return lines.join(`\n${' '.repeat(indent)}`);
+  return wrapText(text, indent, columns);
 }
 
 export function twoColumns(rows: readonly (readonly [string, string])[], left = 0): string {

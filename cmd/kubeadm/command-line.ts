@@ -1,4 +1,5 @@
-import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
+import { goFlagError } from '../../pkg/base/flags/scan-flags.ts';
+import { OptionError, parseOptions, scanOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { allRows, commonRows, rowsOf, type OptionName } from '../../pkg/kubeadm/commands/options.ts';
 import type { Invocation } from '../../pkg/kubeadm/commands/invocation.ts';
@@ -30,25 +31,12 @@ interface Scan {
 function scan(argv: readonly string[]): Scan {
   const positional: Word[] = [];
   const given: OptionRow[] = [];
-  for (let index = 0; index < argv.length; index++) {
-    const text = argv[index] ?? '';
-    if (text === '--') {
-      argv.slice(index + 1).forEach((rest, offset) => positional.push({ index: index + 1 + offset, text: rest }));
-      break;
-    }
-    if (!text.startsWith('-') || text === '-') {
-      positional.push({ index, text });
-      continue;
-    }
-    if (['-h', '--help', '--version'].includes(text)) continue;
-    const name = text.replace(/^-+/, '').split('=')[0] ?? '';
-    const row = allRows.find((known) =>
-      text.startsWith('--') ? known.name === name : known.short === name.slice(0, 1),
-    );
-    if (row === undefined) throw new OptionError(`unknown flag: ${text.split('=')[0]}`);
-    given.push(row);
-    const hasValue = text.includes('=') || (!text.startsWith('--') && name.length > 1);
-    if (row.type !== 'bool' && !hasValue) index++;
+  for (const token of scanOptions(allRows, argv)) {
+    const { index } = token;
+    if (token.kind === 'argument') positional.push({ index, text: token.value });
+    else if (token.kind === '--') positional.push(...token.rest.map((text, at) => ({ index: index + 1 + at, text })));
+    else if (token.kind !== 'flag') throw new OptionError(goFlagError(token));
+    else if (allRows.includes(token.flag.row)) given.push(token.flag.row);
   }
   return { positional, given };
 }
@@ -67,13 +55,6 @@ function groupHelp(commands: readonly KubeadmCommand[], commandPath: readonly st
 export interface Found {
   readonly command: KubeadmCommand;
   readonly invocation: Invocation;
-}
-
-/** Rewrites -o=json and -ojson as --output=json. */
-function longForm(word: string, rows: readonly OptionRow[]): string {
-  const [, short, value = ''] = /^-([a-z])=?(.*)$/.exec(word) ?? [];
-  const row = short === undefined || short === 'h' ? undefined : rows.find((known) => known.short === short);
-  return row === undefined ? word : `--${row.name}${value === '' ? '' : `=${value}`}`;
 }
 
 /** Returns the named command with its options, or the help text if the arguments ask for help on a command group. */
@@ -118,7 +99,7 @@ export function findKubeadmCommand(commands: readonly KubeadmCommand[], argv: re
       argumentsMax: command.argsMax,
       ...(command.usage !== undefined && { usage: `${command.usage} [flags]` }),
     },
-    argv.filter((_, index) => !named.has(index)).map((word) => longForm(word, rows)),
+    argv.filter((_, index) => !named.has(index)),
   );
   return { command, invocation: { options, args, given: given.map(({ name }) => name) } };
 }

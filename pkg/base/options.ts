@@ -1,5 +1,15 @@
-import { Command, Option } from 'commander';
 import { parseDurationMs } from './duration.ts';
+import { editDistance } from './edit-distance.ts';
+import { optionsHelp } from './flags/options-help.ts';
+import {
+  type FlagProblem,
+  type FlagSyntax,
+  type FlagToken,
+  goBoolean,
+  goFlagError,
+  isSpelled,
+  scanFlags,
+} from './flags/scan-flags.ts';
 import { defaultGitVersion } from './kubernetes-version.ts';
 import { OptionError, rejectSeparateBoolean } from './option-error.ts';
 
@@ -15,7 +25,7 @@ export interface OptionRow {
   /** Returns a list of valid names, which continues the description. It is called only for --help. */
   readonly names?: () => string;
   readonly short?: string;
-  /** An earlier name of the flag, which still works. */
+  /** A deprecated name of the flag, which upstream still accepts. */
   readonly formerName?: string;
   /** Accepted without effect, so that upstream's command lines work; --help says so. */
   readonly ignored?: boolean;
@@ -33,20 +43,20 @@ export interface OptionRow {
 
 /** Parses a boolean as Go's flags do. `source` starts the error message. */
 export function parseBoolean(text: string, source: string): boolean {
-  if (/^([1tT]|[tT]rue|TRUE)$/.test(text)) return true;
-  if (/^([0fF]|[fF]alse|FALSE)$/.test(text)) return false;
-  throw new OptionError(`${source}: "${text}" must be true or false`);
+  const value = goBoolean(text);
+  if (value === undefined) throw new OptionError(`${source}: "${text}" must be true or false`);
+  return value;
 }
 
 /** Typed access to parsed options. A name that is not in the table is a bug and throws. */
 export class Options {
   readonly #rows: ReadonlyMap<string, OptionRow>;
   /** The values that were specified. */
-  readonly #values: ReadonlyMap<string, string | readonly string[]>;
+  readonly #values: ReadonlyMap<string, readonly string[]>;
   readonly args: readonly string[];
   constructor(
     rows: ReadonlyMap<string, OptionRow>,
-    values: ReadonlyMap<string, string | readonly string[]>,
+    values: ReadonlyMap<string, readonly string[]>,
     args: readonly string[],
   ) {
     this.#rows = rows;
@@ -140,102 +150,60 @@ export interface OptionTable {
   readonly argumentsMax?: number;
 }
 
-/**
- * Parses `argv` (without node and script). Exits with 0 after printing the help or the version, with 2 after printing
- * an error. Booleans may be bare (--secure) or have a value (--secure=false), as Go's flags do. Throws OptionError for
- * an argument that the command does not take.
- */
-export function parseOptions(table: OptionTable, argv: readonly string[]): Options {
-  const command = new Command(table.name)
-    .description(table.description)
-    .version(table.version ?? defaultGitVersion, '--version', 'Print the version and exit.')
-    .allowExcessArguments(true)
-    .exitOverride((err) => {
-      process.exit(err.exitCode === 0 ? 0 : 2);
-    });
-  if (table.usage !== undefined) command.usage(table.usage);
-  const showsHelp = argv.includes('--help') || argv.includes('-h');
-  // Users search the lists of names with grep, so a flag's description stays on its line in a pipe.
-  if (showsHelp && !process.stdout.isTTY && table.rows.some((row) => row.names !== undefined)) {
-    command.configureHelp({ helpWidth: Infinity });
-  }
-  for (const row of table.rows) {
-    command.addOption(commanderOption(showsHelp ? withNames(row) : row));
-    if (row.formerName !== undefined)
-      command.addOption(
-        commanderOption({ name: row.name, type: row.type, description: '', hidden: true }, row.formerName),
-      );
-  }
-  command.parse(normalizeBooleans(table.rows, normalizeSpellings(table.rows, argv)), { from: 'user' });
-  const surplus = command.args.slice(table.argumentsMax ?? 0).find((word) => word !== '');
-  if (surplus !== undefined) throw new OptionError(`unexpected argument "${surplus}"; see "${table.name} --help"`);
-  const values = new Map<string, string | readonly string[]>();
-  const given = command.opts<Record<string, string | readonly string[] | boolean>>();
-  for (const row of table.rows) {
-    const value = given[attributeName(row.name)];
-    if (value !== undefined) values.set(row.name, typeof value === 'boolean' ? String(value) : value);
-  }
-  return new Options(new Map(table.rows.map((row) => [row.name, row])), values, command.args);
+/** Every program has these, unless its table has a flag of that name. */
+const helpRow: OptionRow = { name: 'help', short: 'h', type: 'bool', description: '' };
+const versionRow: OptionRow = { name: 'version', type: 'bool', description: '' };
+
+interface ScannedOption extends FlagSyntax {
+  readonly row: OptionRow;
 }
 
-function withNames(row: OptionRow): OptionRow {
-  return row.names === undefined ? row : { ...row, description: `${row.description} ${row.names()}` };
-}
-
-function attributeName(name: string): string {
-  return name.replace(/-([a-z0-9])/g, (_, letter: string) => letter.toUpperCase());
-}
-
-function commanderOption(row: OptionRow, flag = row.name): Option {
-  const short = row.short === undefined ? '' : `-${row.short}, `;
-  const fallback = row.default === undefined || row.default === '' ? '' : ` (default ${row.default})`;
-  const note = row.ignored ? ' Accepted for compatibility; has no effect.' : '';
-  const option = new Option(`${short}--${flag} <${row.type}>`, `${row.description}${note}${fallback}`);
-  if (row.type === 'bool') option.flags = `${short}--${flag}[=BOOL]`;
-  option.attributeName = () => attributeName(row.name);
-  // --no-trunc is a flag by that name, not the opposite of --trunc.
-  option.negate = false;
-  if (row.group !== undefined) option.helpGroup(`${row.group}:`);
-  option.hideHelp(row.hidden === true);
-  if (row.type === 'list' || row.type === 'map')
-    option.argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text]);
-  return option;
-}
-
-/** Rewrites the other spellings that Kubernetes' programs accept: --max_pods, -v=4 and --version=raw. */
-function normalizeSpellings(rows: readonly OptionRow[], argv: readonly string[]): readonly string[] {
-  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  const respell = (word: string): readonly string[] => {
-    const [, flag = '', value = ''] = /^(-[\w-]+)(=.*)?$/s.exec(word) ?? [];
-    const row = rows.find(
-      ({ name, short }) => `--${name}` === flag.replaceAll('_', '-') || (value !== '' && `-${short}` === flag),
-    );
-    if (row !== undefined) return [`--${row.name}${value}`];
-    if (word === '--version=false') return [];
-    return [/^--version=(true|raw)$/.test(word) ? '--version' : word];
-  };
-  return [...argv.slice(0, end).flatMap(respell), ...argv.slice(end)];
-}
-
-function normalizeBooleans(rows: readonly OptionRow[], argv: readonly string[]): string[] {
-  const flags = new Set(
-    rows
-      .filter((row) => row.type === 'bool')
-      .flatMap((row) => [`--${row.name}`, ...(row.short === undefined ? [] : [`-${row.short}`])]),
-  );
-  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  const isFlag = (at: number): boolean => at < end && flags.has(argv[at] ?? '');
-  // Release 2.1.0 accepted "--flag true", and its reference showed that form.
-  const isSeparateTrue = (at: number): boolean => isFlag(at - 1) && argv[at]?.toLowerCase() === 'true';
-  return argv.flatMap((word, at) => {
-    if (isSeparateTrue(at)) return [];
-    if (!isFlag(at)) return word;
-    const flag = word.startsWith('--') ? word : longName(rows, word);
-    if (!isSeparateTrue(at + 1)) rejectSeparateBoolean(flag, argv[at + 1]);
-    return `${flag}=true`;
+/** Kubernetes' programs also accept underscores, as in --max_pods. */
+export function scanOptions(rows: readonly OptionRow[], argv: readonly string[]): Iterable<FlagToken<ScannedOption>> {
+  const allRows = [...rows, helpRow, versionRow];
+  return scanFlags(argv, (spelling) => {
+    const dashed = spelling.replaceAll('_', '-');
+    const row =
+      allRows.find((each) => isSpelled(each, spelling) || isSpelled(each, dashed)) ??
+      rows.find(({ formerName }) => formerName !== undefined && dashed === `--${formerName}`);
+    return row && { row, impliedValue: row.type === 'bool' ? 'true' : undefined };
   });
 }
 
-function longName(rows: readonly OptionRow[], short: string): string {
-  return `--${rows.find((row) => `-${row.short}` === short)?.name ?? ''}`;
+function flagError(problem: FlagProblem<ScannedOption>, rows: readonly OptionRow[]): OptionError {
+  const isSimilar = ({ name, hidden }: OptionRow): boolean =>
+    hidden !== true && editDistance(`--${name}`, problem.spelling) <= 2;
+  const similar = problem.kind === 'unknown' && problem.letters === undefined ? rows.find(isSimilar) : undefined;
+  return new OptionError(`${goFlagError(problem)}${similar === undefined ? '' : `; did you mean --${similar.name}?`}`);
+}
+
+function printAndExit(text: string): never {
+  process.stdout.write(text);
+  process.exit(0);
+}
+
+/**
+ * Parses `argv` (without node and script) as Go's flags do: a boolean stands alone (--secure) or has its value in the
+ * same word (--secure=false). Exits after printing the help or the version. Throws OptionError.
+ */
+export function parseOptions(table: OptionTable, argv: readonly string[]): Options {
+  const values = new Map<string, readonly string[]>();
+  const args: string[] = [];
+  for (const token of scanOptions(table.rows, argv)) {
+    if (token.kind === 'argument') args.push(token.value);
+    else if (token.kind === '--') args.push(...token.rest);
+    else if (token.kind !== 'flag') throw flagError(token, table.rows);
+    else if (token.flag.row === helpRow) printAndExit(optionsHelp(table, process.stdout.columns));
+    else if (token.flag.row === versionRow) {
+      if (goBoolean(token.value) !== false) printAndExit(`${table.version ?? defaultGitVersion}\n`);
+    } else {
+      const { name, type } = token.flag.row;
+      if (token.source === 'implied') rejectSeparateBoolean(`--${name}`, argv[token.index + 1]);
+      const earlier = type === 'list' || type === 'map' ? (values.get(name) ?? []) : [];
+      values.set(name, [...earlier, token.value]);
+    }
+  }
+  const surplus = args.slice(table.argumentsMax ?? 0).find((word) => word !== '');
+  if (surplus !== undefined) throw new OptionError(`unexpected argument "${surplus}"; see "${table.name} --help"`);
+  return new Options(new Map(table.rows.map((row) => [row.name, row])), values, args);
 }

@@ -15,10 +15,20 @@ test('flags belong to crictl, to its command, or to the command in the container
   expect(split('-r', 'unix:///x.sock', 'exec', '-it', 'abc', 'ls', '-it')).toEqual({
     global: ['-r', 'unix:///x.sock'],
     name: 'exec',
-    rest: ['-i', '-t', '--', 'abc', 'ls', '-it'],
+    rest: ['-it', '--', 'abc', 'ls', '-it'],
   });
-  expect(split('ps', '-aq', '--name', 'etcd').rest).toEqual(['-a', '-q', '--name', 'etcd']);
+  expect(split('ps', '-aq', '--name', 'etcd').rest).toEqual(['-aq', '--name', 'etcd']);
   expect(split('--version')).toEqual({ global: ['--version'], name: '', rest: [] });
+});
+
+test('short flags can be joined', () => {
+  const options = parseOptions({ name: '', description: '', rows: optionRows.ps }, ['-aq']);
+  expect(
+    options
+      .given()
+      .map(({ name }) => name)
+      .sort(),
+  ).toEqual(['all', 'quiet']);
 });
 
 test('arguments after the container are its command, even if they look like flags', () => {

@@ -5,7 +5,6 @@ import { startDeadline } from './deadline.ts';
 import { errorText } from './error-text.ts';
 import { Failure, RequestTimeout } from './failure.ts';
 import { findCommand } from './find-command.ts';
-import { formerFlags } from './flags/former-flags.ts';
 import { connectionFlags, globalFlags } from './flags/flag-sets.ts';
 import { type Flags, parseFlags } from './flags/flags.ts';
 import { helpText, mainHelpText } from './help-text.ts';
@@ -26,11 +25,7 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
     const name = words.join(' ');
     if (command.instead !== undefined)
       throw new Failure(`error: this kubectl does not support ${name}: ${command.instead}`);
-    const parsed = parseFlags(
-      rest,
-      { ...connectionFlags, ...globalFlags, ...formerFlags[name], ...command.flags },
-      name,
-    );
+    const parsed = parseFlags(rest, { ...connectionFlags, ...globalFlags, ...command.flags }, name);
     const flags = command.takesCommand === true ? parsed : parsed.withoutDashes();
     if (flags.on('help') || name === '') {
       terminal.out(name === '' ? mainHelpText(commandGroups) : helpText(name, command));

@@ -1,3 +1,4 @@
+import { type FlagSyntax, scanFlags } from '../base/flags/scan-flags.ts';
 import { CommandFailure } from './command.ts';
 
 /** The options of a command, in the terms of getopt_long(3). */
@@ -22,52 +23,42 @@ export function parseCommandLine<Name extends string>(
   argv: readonly string[],
   table: OptionSyntax<Name>,
 ): CommandLine<Name> {
-  const words = [...argv];
   const options = new Map<Name, readonly string[]>();
   const operands: string[] = [];
-  for (let word = words.shift(); word !== undefined && word !== '--'; word = words.shift()) {
-    if (!/^-./.test(word)) {
-      operands.push(word);
+  for (const token of scanFlags(argv, (spelling) => findOption(spelling, table), 'getopt')) {
+    if (token.kind === 'unknown') throw usageFailure(`Unrecognized option '${token.spelling}'.`, table);
+    if (token.kind === 'missing value')
+      throw usageFailure(`Option '--${token.flag.name}' requires an argument.`, table);
+    if (token.kind !== 'flag') {
+      operands.push(...(token.kind === '--' ? token.rest : [token.value]));
       continue;
     }
-    for (const [name, joinedValue] of word.startsWith('--') ? [longOption(word, table)] : shortOptions(word, table)) {
-      const value = joinedValue ?? takeValue(name, words, table);
-      options.set(name, [...(options.get(name) ?? []), value]);
+    const { name, impliedValue, optionalValue } = token.flag;
+    if (token.source === 'same word' && impliedValue !== undefined && optionalValue === undefined) {
+      throw usageFailure(`Option '--${name}' doesn't allow an argument.`, table);
     }
+    options.set(name, [...(options.get(name) ?? []), token.value]);
   }
-  return { options, operands: [...operands, ...words] };
+  return { options, operands };
 }
-
-type Option<Name> = readonly [name: Name, joinedValue: string | undefined];
 
 function usageFailure(problem: string, { advice }: OptionSyntax<string>): CommandFailure {
   return new CommandFailure(`${problem}\n${advice}`);
 }
 
-function longOption<Name extends string>(word: string, table: OptionSyntax<Name>): Option<Name> {
-  const [, start = '', value] = /^--([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+function completeName<Name extends string>(start: string, table: OptionSyntax<Name>): Name | undefined {
   const candidates = [...table.switches, ...table.withValues].filter((name) => name.startsWith(start));
   const name = candidates.length === 1 ? candidates[0] : candidates.find((candidate) => candidate === start);
-  if (name === undefined) {
-    throw usageFailure(`${candidates.length === 0 ? 'Unrecognized' : 'Ambiguous'} option '--${start}'.`, table);
-  }
-  const allowsValue = table.withValues.includes(name) || table.optionalValues?.[name] !== undefined;
-  if (value !== undefined && !allowsValue) throw usageFailure(`Option '--${name}' doesn't allow an argument.`, table);
-  return [name, value];
+  if (name === undefined && candidates.length > 0) throw usageFailure(`Ambiguous option '--${start}'.`, table);
+  return name;
 }
 
-function shortOptions<Name extends string>(word: string, table: OptionSyntax<Name>): readonly Option<Name>[] {
-  const name = table.letters[word.charAt(1)];
-  if (name === undefined) throw usageFailure(`Unrecognized option '${word.slice(0, 2)}'.`, table);
-  const rest = word.slice(2);
-  if (rest === '') return [[name, undefined]];
-  if (table.withValues.includes(name) || table.optionalValues?.[name]?.test(rest) === true) return [[name, rest]];
-  return [[name, ''], ...shortOptions(`-${rest}`, table)];
-}
-
-function takeValue<Name extends string>(name: Name, words: string[], table: OptionSyntax<Name>): string {
-  const hasValue = table.withValues.includes(name) || table.optionalValues?.[name]?.test(words[0] ?? '') === true;
-  const value = hasValue ? words.shift() : '';
-  if (value === undefined) throw usageFailure(`Option '--${name}' requires an argument.`, table);
-  return value;
+function findOption<Name extends string>(
+  spelling: string,
+  table: OptionSyntax<Name>,
+): (FlagSyntax & { readonly name: Name }) | undefined {
+  const name = spelling.startsWith('--') ? completeName(spelling.slice(2), table) : table.letters[spelling.charAt(1)];
+  if (name === undefined) return undefined;
+  if (table.withValues.includes(name)) return { name };
+  return { name, impliedValue: '', optionalValue: table.optionalValues?.[name] };
 }

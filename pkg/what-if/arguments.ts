@@ -5,7 +5,6 @@ import { Failure } from '../kubectl/failure.ts';
 import { findCommand } from '../kubectl/find-command.ts';
 import { globalFlags } from '../kubectl/flags/flag-sets.ts';
 import { type Flags, parseFlags } from '../kubectl/flags/flags.ts';
-import { formerFlags } from '../kubectl/flags/former-flags.ts';
 
 export const help = `Usage: coxswain what-if COMMAND [flags]
 
@@ -64,7 +63,7 @@ function checkCommand(args: readonly string[]): void {
     );
   if (command.writes !== true)
     throw new OptionError(`"${name}" does not modify any objects; see "coxswain what-if --help"`);
-  const flags = parseFlags(rest, { ...globalFlags, ...formerFlags[name], ...command.flags }, name);
+  const flags = parseFlags(rest, { ...globalFlags, ...command.flags }, name);
   if (ofNodes.test(name) && flags.args.length === 0 && !flags.has('selector'))
     throw new OptionError(`"${name}" requires a node name or --selector; run "kubectl get nodes" to list the nodes`);
 }

@@ -1,5 +1,5 @@
-import { parseArgs } from 'node:util';
 import { durationMs } from '../../base/duration.ts';
+import { goBoolean, isSpelled, scanFlags } from '../../base/flags/scan-flags.ts';
 import { EtcdctlError } from './errors.ts';
 
 export interface Flag {
@@ -51,30 +51,27 @@ export interface CommandLine {
 
 /** Splits a command line. Flags may come before the command, so `flags` holds those of all commands. */
 export function splitCommandLine(argv: readonly string[], flags: FlagTable): CommandLine {
-  const options = Object.fromEntries(
-    Object.entries(flags).map(([name, { type, short }]) => [
-      name,
-      { type: type === 'bool' ? ('boolean' as const) : ('string' as const), ...(short !== undefined && { short }) },
-    ]),
-  );
-  const { tokens } = parseArgs({ args: [...argv], options, strict: false, tokens: true });
-  const end = tokens.find(({ kind }) => kind === 'option-terminator')?.index;
-  const before = tokens.filter(({ index }) => index < (end ?? Infinity));
-  return {
-    words: before.flatMap((token) => (token.kind === 'positional' ? [token.value] : [])),
-    afterDashes: end === undefined ? undefined : argv.slice(end + 1),
-    given: before.flatMap((token) => {
-      if (token.kind !== 'option') return [];
-      // Go accepts -w=json.
-      const value = token.rawName.length === 2 && token.inlineValue ? token.value.replace(/^=/, '') : token.value;
-      return [{ name: token.name, spelling: token.rawName, value }];
-    }),
-  };
+  const rows = Object.entries(flags).map(([name, { type, short }]) => ({
+    name,
+    short,
+    impliedValue: type === 'bool' ? 'true' : undefined,
+  }));
+  const words: string[] = [];
+  const given: CommandLine['given'][number][] = [];
+  for (const token of scanFlags(argv, (spelling) => rows.find((row) => isSpelled(row, spelling)))) {
+    if (token.kind === '--') return { words, afterDashes: token.rest, given };
+    if (token.kind === 'argument') {
+      words.push(token.value);
+    } else {
+      const name = token.kind === 'unknown' ? token.spelling.replace(/^--?/, '') : token.flag.name;
+      given.push({ name, spelling: token.spelling, value: token.kind === 'flag' ? token.value : undefined });
+    }
+  }
+  return { words, afterDashes: undefined, given };
 }
 
-const truthy = /^(1|t|T|true|TRUE|True)$/;
 const isValid: Readonly<Record<Flag['type'], (text: string) => boolean>> = {
-  bool: (text) => truthy.test(text) || /^(0|f|F|false|FALSE|False)$/.test(text),
+  bool: (text) => goBoolean(text) !== undefined,
   int: (text) => /^-?\d+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text),
   duration: (text) => durationMs(text) !== undefined,
   string: () => true,
@@ -101,13 +98,12 @@ export class Flags {
     }
   }
 
-  #set(name: string, spelling: string, given: string | undefined): void {
+  #set(name: string, spelling: string, value: string | undefined): void {
     const flag = Object.hasOwn(this.#table, name) ? this.#table[name] : undefined;
     if (flag === undefined)
       throw unsupportedFlags.includes(name)
         ? new EtcdctlError('badFeature', `${spelling} is not supported; use upstream's etcdctl for it`)
         : new EtcdctlError('error', `unknown flag: ${spelling}`);
-    const value = given ?? (flag.type === 'bool' ? 'true' : undefined);
     if (value === undefined) throw new EtcdctlError('error', `flag needs an argument: ${spelling}`);
     if (!isValid[flag.type](value))
       throw new EtcdctlError('error', `invalid argument "${value}" for "${spelling}" flag: not a valid ${flag.type}`);
@@ -122,7 +118,7 @@ export class Flags {
     return this.#values.get(name) ?? this.#table[name]?.default ?? '';
   }
   bool(name: string): boolean {
-    return truthy.test(this.string(name));
+    return goBoolean(this.string(name)) === true;
   }
   int(name: string): bigint {
     return BigInt(this.string(name));

@@ -1,6 +1,7 @@
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
-import { type Flags, truth } from '../flags/flags.ts';
+import { goBoolean } from '../../base/flags/scan-flags.ts';
+import type { Flags } from '../flags/flags.ts';
 import { logLine } from '../output/log-line.ts';
 
 /** `client` only prints the object. `server` sends it for validation without persisting it. */
@@ -16,7 +17,7 @@ const warned = new WeakSet<Flags>();
 export function dryRunOf({ flags, terminal }: Pick<Call, 'flags' | 'terminal'>): DryRun {
   const value = flags.text('dry-run', 'none');
   if (value === 'none' || value === 'client' || value === 'server') return value;
-  const enabled = value === bare ? true : truth(value);
+  const enabled = value === bare ? true : goBoolean(value);
   if (enabled === undefined)
     throw new Failure(`error: Invalid dry-run value (${value}). Must be "none", "server", or "client".`);
   const strategy = enabled ? 'client' : 'none';

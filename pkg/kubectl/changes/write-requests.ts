@@ -1,6 +1,6 @@
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
-import { truth } from '../flags/flags.ts';
+import { goBoolean } from '../../base/flags/scan-flags.ts';
 import type { KubeObject } from '../server/object.ts';
 import { type ObjectLocation, pathOf, type Query } from '../server/server.ts';
 import { dryRunOf } from './dry-run.ts';
@@ -17,7 +17,7 @@ export const patchTypes: Readonly<Record<PatchType, string>> = {
 /** Converts --validate to the server's fieldValidation parameter. */
 export function validationOf({ flags }: Call): string {
   const value = flags.text('validate', 'strict');
-  const meaning = truth(value);
+  const meaning = goBoolean(value);
   if (meaning !== undefined) return meaning ? 'Strict' : 'Ignore';
   const known: Readonly<Record<string, string>> = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' };
   const directive = known[value];

@@ -1,6 +1,7 @@
 import { durationProblem } from '../../api/codec/time.ts';
 import { plainScalar } from '../../api/yaml/scalars.ts';
 import { durationMs } from '../../base/duration.ts';
+import { goBoolean, goFlagError, scanFlags } from '../../base/flags/scan-flags.ts';
 import { Failure } from '../failure.ts';
 import type { Flag, FlagTable } from './flag.ts';
 
@@ -35,7 +36,7 @@ export class Flags {
   }
   on(name: string, fallback = false): boolean {
     const value = this.text(name);
-    return value === undefined ? fallback : truth(value) === true;
+    return value === undefined ? fallback : goBoolean(value) === true;
   }
   int(name: string): number | undefined;
   int(name: string, fallback: number): number;
@@ -67,11 +68,6 @@ export class Flags {
   }
 }
 
-export function truth(value: string): boolean | undefined {
-  if (/^(1|t|T|TRUE|true|True)$/.test(value)) return true;
-  return /^(0|f|F|FALSE|false|False)$/.test(value) ? false : undefined;
-}
-
 /** Scripts pass these from variables that may be empty. */
 const unsetWhenEmpty = [
   'filename',
@@ -96,7 +92,12 @@ export function parseFlags(argv: readonly string[], table: FlagTable, command: s
       ? "Run 'kubectl options' without flags."
       : `See 'kubectl${command === '' ? '' : ` ${command}`} --help' for usage.`;
   const fail = (message: string): Failure => new Failure(`error: ${message}\n${help}`);
-  const shorts = new Map(Object.entries(table).map(([name, { short }]) => [short, name]));
+  const names = new Map<string, string>();
+  for (const [name, { short }] of Object.entries(table)) {
+    names.set(`--${name}`, name);
+    if (short !== undefined) names.set(`-${short}`, name);
+  }
+  const find = (spelling: string): Flag | undefined => table[names.get(spelling) ?? ''];
   const values = new Map<string, readonly string[]>();
   const args: string[] = [];
   const given: GivenFlag[] = [];
@@ -110,36 +111,11 @@ export function parseFlags(argv: readonly string[], table: FlagTable, command: s
     if (value === '' && unsetWhenEmpty.includes(name)) return void values.delete(name);
     values.set(name, [...(values.get(name) ?? []), ...(flag.type === 'list' ? (splitList(value) ?? []) : [value])]);
   };
-  for (let at = 0; at < argv.length; at++) {
-    const arg = argv[at] ?? '';
-    if (arg === '--') return new Flags(args, argv.slice(at + 1), given, values);
-    if (arg.startsWith('--')) {
-      const [name = '', ...inline] = arg.slice(2).split('=');
-      const flag = Object.hasOwn(table, name) ? table[name] : undefined;
-      if (flag === undefined) throw fail(`unknown flag: --${name}`);
-      const value = inline.length > 0 ? inline.join('=') : (flag.impliedValue ?? argv[++at]);
-      if (value === undefined) throw fail(`flag needs an argument: --${name}`);
-      put(name, flag, value);
-    } else if (arg.startsWith('-') && arg !== '-') {
-      for (let letters = arg.slice(1); letters !== ''; ) {
-        const letter = letters[0] ?? '';
-        const name = shorts.get(letter);
-        const flag = name === undefined ? undefined : table[name];
-        if (name === undefined || flag === undefined) throw fail(`unknown shorthand flag: '${letter}' in -${letters}`);
-        const behind = letters.slice(1);
-        if (behind.startsWith('=') && behind.length > 1) put(name, flag, behind.slice(1));
-        else if (flag.impliedValue !== undefined) {
-          put(name, flag, flag.impliedValue);
-          letters = behind;
-          continue;
-        } else {
-          const value = behind === '' ? argv[++at] : behind;
-          if (value === undefined) throw fail(`flag needs an argument: '${letter}' in -${letters}`);
-          put(name, flag, value);
-        }
-        break;
-      }
-    } else args.push(arg);
+  for (const token of scanFlags(argv, find)) {
+    if (token.kind === '--') return new Flags(args, token.rest, given, values);
+    if (token.kind === 'argument') args.push(token.value);
+    else if (token.kind === 'flag') put(names.get(token.spelling) ?? '', token.flag, token.value);
+    else throw fail(goFlagError(token));
   }
   return new Flags(args, undefined, given, values);
 }
@@ -167,7 +143,7 @@ function errorOf({ type }: Flag, value: string): string | undefined {
   const quoted = JSON.stringify(value);
   if (type === 'list' && splitList(value) === undefined) return 'parse error on line 1: bare " in non-quoted-field';
   if (type === 'int' && parseInteger(value) === undefined) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;
-  if (type === 'bool' && truth(value) === undefined) return `strconv.ParseBool: parsing ${quoted}: invalid syntax`;
+  if (type === 'bool' && goBoolean(value) === undefined) return `strconv.ParseBool: parsing ${quoted}: invalid syntax`;
   return type === 'duration' && durationMs(value) === undefined
     ? (durationProblem(value) ?? `time: invalid duration ${quoted}`)
     : undefined;

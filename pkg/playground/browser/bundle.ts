@@ -11,7 +11,7 @@ const shims: Readonly<Record<string, string>> = {
   util: 'promisify.ts',
 };
 /** Packages that require Node.js. The control plane imports them but never calls them in a browser. */
-const unused = new Set(['commander', 'jose', 'pino', 'ws']);
+const unused = new Set(['jose', 'pino', 'ws']);
 
 const nodeShims: Plugin = {
   name: 'node-shims',

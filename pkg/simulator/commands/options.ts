@@ -1,3 +1,4 @@
+import { scanFlags } from '../../base/flags/scan-flags.ts';
 import { CommandError } from '../command-error.ts';
 
 /** Parsed arguments. An option is identified by the first of its names. */
@@ -31,34 +32,28 @@ export function getopt(argv: readonly string[], spec: string, settings: ParseSet
   const known = spec
     .split(/\s+/)
     .filter((entry) => entry !== '')
-    .map((entry) => ({ names: entry.replace(/:$/, '').split('|'), takesValue: entry.endsWith(':') }));
+    .map((entry) => ({
+      names: entry.replace(/:$/, '').split('|'),
+      impliedValue: entry.endsWith(':') ? undefined : '',
+    }));
   const found: (readonly [name: string, value: string])[] = [];
   const operands: string[] = [];
   const args = argv.slice(1);
-  /** Records an option, and returns whether it takes a value. */
-  const record = (name: string, attached: string | undefined): boolean => {
-    const option = known.find(({ names }) => names.includes(name));
-    if (option === undefined) {
-      (settings.onUnsupported ?? rejectOption)(dashed(name));
-      return false;
-    }
-    const value = option.takesValue ? (attached ?? args.shift()) : '';
-    if (value === undefined) throw new CommandError(`option ${dashed(name)} requires an argument`, usageCode);
-    found.push([option.names[0] ?? name, value]);
-    return option.takesValue;
-  };
   const rejectOption = (option: string): never => {
     const supported = known.map(({ names }) => dashed(names[0] ?? '')).join(' ');
     throw new CommandError(`unsupported option: ${option} (supported: ${supported || 'none'})`, usageCode);
   };
-  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
-    if (arg === '--') operands.push(...args.splice(0));
-    else if (arg.startsWith('--')) {
-      const [name = '', value] = arg.slice(2).split(/=(.*)/s);
-      record(name, value);
-    } else if (arg.startsWith('-') && arg !== '-') {
-      for (let at = 1; at < arg.length; at++) if (record(arg.charAt(at), arg.slice(at + 1) || undefined)) break;
-    } else operands.push(arg, ...(settings.stopsAtOperand === true ? args.splice(0) : []));
+  const find = (spelling: string) => known.find(({ names }) => names.includes(spelling.replace(/^--?/, '')));
+  for (const token of scanFlags(args, find, 'getopt')) {
+    if (token.kind === 'missing value')
+      throw new CommandError(`option ${token.spelling} requires an argument`, usageCode);
+    if (token.kind === 'argument' && settings.stopsAtOperand === true) {
+      operands.push(...args.slice(token.index));
+      break;
+    }
+    if (token.kind === 'unknown') (settings.onUnsupported ?? rejectOption)(token.spelling);
+    else if (token.kind === 'flag') found.push([token.flag.names[0] ?? '', token.flag.impliedValue ?? token.value]);
+    else operands.push(...(token.kind === '--' ? token.rest : [token.value]));
   }
   const values = (name: string): readonly string[] => found.filter(([one]) => one === name).map(([, value]) => value);
   return {

@@ -2,7 +2,7 @@ import path from 'node:path';
 import type { SourceFile } from './source-tree.ts';
 
 /** Node.js modules, and npm packages that need them. */
-const nodeOnly = /^(node:.*|commander|pino|pino-pretty|prom-client|ws)$/;
+const nodeOnly = /^(node:.*|pino|pino-pretty|prom-client|ws)$/;
 
 /** Returns the files and packages that a file loads at run time. Type imports are skipped. */
 export function runtimeImports({ file, text }: Pick<SourceFile, 'file' | 'text'>): readonly string[] {

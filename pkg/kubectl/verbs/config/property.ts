@@ -2,7 +2,7 @@ import { toBase64 } from '../../base64.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf, unsupported } from '../../failure.ts';
 import { on } from '../../flags/flag.ts';
-import { truth } from '../../flags/flags.ts';
+import { goBoolean } from '../../../base/flags/scan-flags.ts';
 import { entryFields, type EntryFieldType, type Kubeconfig, type ListName } from '../../kubeconfig/kubeconfig.ts';
 import { changeConfig } from './change-config.ts';
 import { withEntry } from './entries.ts';
@@ -13,10 +13,10 @@ function typedValue({ flags }: Call, path: string, type: EntryFieldType | undefi
   if (type === 'string') return value;
   if (type === 'boolean') {
     rejectIf([
-      value !== '' && truth(value) === undefined,
+      value !== '' && goBoolean(value) === undefined,
       `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`,
     ]);
-    return truth(value);
+    return goBoolean(value);
   }
   if (type !== 'bytes') throw unsupported(`setting ${path}`, 'use a string, boolean or data field, or edit the file');
   if (flags.on('set-raw-bytes')) return toBase64(value);

@@ -3,7 +3,7 @@ import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf, throwAll, withOperation } from '../../failure.ts';
 import { choiceFlags, deleteFlags, fileFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
-import { truth } from '../../flags/flags.ts';
+import { goBoolean } from '../../../base/flags/scan-flags.ts';
 import { allWithSelector, chooseObjects } from '../../objects/choose.ts';
 import { errorsOfEach, isNotFoundStatus, visitChoice } from '../../objects/read-objects.ts';
 import { labelOf } from '../../server/kind.ts';
@@ -31,7 +31,7 @@ export function propagationOf({ flags, terminal }: Call): string {
   const cascade = flags.text('cascade', 'background');
   const policy = policies[cascade];
   if (policy !== undefined) return policy;
-  const meaning = truth(cascade);
+  const meaning = goBoolean(cascade);
   if (meaning === undefined)
     throw new Failure(`error: invalid cascade value (${cascade}). Must be "background", "foreground", or "orphan"`);
   const instead = meaning ? 'background' : 'orphan';
