@@ -96,6 +96,18 @@ test('follows redirects', async () => {
   expect(mirror.requests).toEqual(['/mirror/a.deb', '/debian/a.deb']);
 });
 
+test('gives up if redirects do not end', async () => {
+  mirror.fault = (_, response) => response.writeHead(302, { location: '/mirror/a.deb' }).end();
+  await expect(expectDownload()).rejects.toThrow('too many redirects');
+  expect(mirror.requests).toHaveLength(6);
+});
+
+test('reads a response that ends with its connection', async () => {
+  mirror.fault = ({ socket }) => socket.end(Buffer.concat([Buffer.from('HTTP/1.0 200 OK\r\n\r\n'), content]));
+  await expectDownload();
+  expect(mirror.requests).toHaveLength(1);
+});
+
 describe("the user's store of downloads", () => {
   const store = (): string => inHome('coxswain/downloads');
   beforeEach(() => mkdirSync(store(), { recursive: true, mode: 0o700 }));
@@ -159,6 +171,12 @@ describe('behind a proxy with its own CA', () => {
 
   test("trusts the host's CAs", async () => {
     await expectDownload(mirror.sources({ ...env(), SSL_CERT_FILE: inHome('ca.crt') }));
+    expect(mirror.requests).toHaveLength(2);
+  });
+
+  test('does not follow a redirect to plain HTTP', async () => {
+    mirror.fault = (_, response) => response.writeHead(302, { location: `${address}/debian/a.deb` }).end();
+    await expect(expectDownload(mirror.sources(env(), [inHome('ca.crt')]))).rejects.toThrow('redirects to plain HTTP');
     expect(mirror.requests).toHaveLength(2);
   });
 

@@ -1,14 +1,11 @@
 import type { LookupAddress } from 'node:dns';
 import { lookup as lookUp } from 'node:dns/promises';
-import { request, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { dial, requestOver, secure } from '../images/outbound/dial.ts';
 import { proxyFor } from '../images/outbound/host-proxy.ts';
+import { followRedirects, sendRequest } from '../images/outbound/host-request.ts';
 import type { Environment } from '../host/host-user.ts';
-import { responseTo } from '../base/http/client-response.ts';
-
-const redirectsMax = 5;
 
 const addresses = new Map<string, Promise<LookupAddress[]>>();
 
@@ -63,10 +60,12 @@ async function getOnce(
     ? await trust()
     : {};
   const signal = AbortSignal.timeout(timeoutMs);
-  const { socket: plain, via } = await dial(url, { env, signal, isTrusted: true, lookup, ca });
-  const socket = url.protocol === 'https:' ? await secure(plain, url, signal, { secureContext }) : plain;
-  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no response for ${timeoutMs / 1000} s`)));
-  return responseTo(request(requestOver(socket, url, via, fromByte > 0 ? { range: `bytes=${fromByte}-` } : {})));
+  const headers = fromByte > 0 ? { range: `bytes=${fromByte}-` } : {};
+  return sendRequest(
+    url,
+    { env, signal, isTrusted: true, lookup, ca },
+    { headers, secureContext, silenceMsMax: timeoutMs },
+  );
 }
 
 /** Returns a client that uses the proxy of `env`. It calls `readCas` once, for the first TLS connection. */
@@ -75,22 +74,20 @@ export function httpClient(env: Environment, readCas: () => Promise<string>): Ht
   const trust = (): Promise<Trust> =>
     (trusted ??= readCas().then((ca) => ({ ca, secureContext: createSecureContext({ ca }) })));
   const get: HttpGet = async (address, options) => {
-    let url = new URL(address);
-    for (let redirects = 0; redirects <= redirectsMax; redirects++) {
-      const response = await getOnce(url, options, env, trust);
-      const { statusCode = 0, headers } = response;
-      if (statusCode === 200 || statusCode === 206) return response;
-      response.destroy();
-      if (statusCode === 404 || statusCode === 410) return undefined;
-      if (statusCode === 416 && options.fromByte > 0) return get(address, { ...options, fromByte: 0 });
-      if (statusCode < 300 || statusCode >= 400 || headers.location === undefined)
-        throw new HttpError(`the server responded with ${statusCode}`, response);
-      const next = new URL(headers.location, url);
-      if (url.protocol === 'https:' && next.protocol !== 'https:')
+    const url = new URL(address);
+    const response = await followRedirects(url, await getOnce(url, options, env, trust), (next, previous) => {
+      if (previous.protocol === 'https:' && next.protocol !== 'https:') {
         throw new HttpError('the server redirects to plain HTTP');
-      url = next;
-    }
-    throw new HttpError('too many redirects');
+      }
+      return getOnce(next, options, env, trust);
+    });
+    const { statusCode = 0, headers } = response;
+    if (statusCode === 200 || statusCode === 206) return response;
+    response.destroy();
+    if (statusCode === 404 || statusCode === 410) return undefined;
+    if (statusCode === 416 && options.fromByte > 0) return get(address, { ...options, fromByte: 0 });
+    const isRedirect = statusCode < 400 && headers.location !== undefined;
+    throw new HttpError(isRedirect ? 'too many redirects' : `the server responded with ${statusCode}`, response);
   };
   return get;
 }

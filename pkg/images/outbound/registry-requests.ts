@@ -1,20 +1,19 @@
 /** Asks an image's mirrors and its registry from the host, with the user's proxy, CAs and logins. */
-import { request, type IncomingMessage } from 'node:http';
-import { readTextResponse, responseTo } from '../../base/http/client-response.ts';
+import type { IncomingMessage } from 'node:http';
+import { readTextResponse } from '../../base/http/client-response.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import type { NetworkSettings } from '../../cluster-model/config/cluster-settings.ts';
 import { invokingUser, type Environment } from '../../host/host-user.ts';
-import { dial, requestOver, secure } from './dial.ts';
 import { hostCaBundle } from './host-cas.ts';
 import { hostCredentials, type RegistryLogin } from './host-credentials.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
+import { followRedirects, sendRequest } from './host-request.ts';
 import { mirrorApi } from './hosts-files.ts';
 import { indexType, manifestType } from '../oci/oci.ts';
 
 /** Returns the URL at which the host reaches the container that a URL names, if there is one. */
 export type ContainerLookup = (target: URL) => Promise<URL | undefined>;
 
-const redirectsMax = 5;
 const tokenBytesMax = 64 * 1024;
 const dockerTypes = ['manifest.list', 'manifest'].map((type) => `application/vnd.docker.distribution.${type}.v2+json`);
 const accept = [indexType, manifestType, ...dockerTypes].join(', ');
@@ -39,10 +38,8 @@ export interface RegistryQuery extends RegistryAccess {
 async function send(method: string, url: URL, query: RegistryQuery, authorization?: string): Promise<IncomingMessage> {
   const { env, network, signal, isTrusted } = query;
   const ca = url.protocol === 'https:' ? await hostCaBundle(env, network.caFiles) : undefined;
-  const { socket: plain, via } = await dial(url, { env, signal, isTrusted, ca });
-  const socket = await secure(plain, url, signal, { ca });
   const headers = { accept, ...(authorization && { authorization }) };
-  return responseTo(request({ ...requestOver(socket, url, via, headers), method, signal }));
+  return sendRequest(url, { env, signal, isTrusted, ca }, { method, headers, signal });
 }
 
 /** Answers a registry's challenge with the user's login, or anonymously. */
@@ -63,7 +60,7 @@ async function authorizationFor(challenge: string, url: URL, query: RegistryQuer
 
 /** Logs in if the server asks for that. A download follows redirects, and only the server itself gets the login. */
 export async function requestContent(method: 'GET' | 'HEAD', query: RegistryQuery): Promise<IncomingMessage> {
-  let { url } = query;
+  const { url } = query;
   let authorization: string | undefined;
   let response = await send(method, url, query);
   const challenge = response.headers['www-authenticate'];
@@ -72,16 +69,10 @@ export async function requestContent(method: 'GET' | 'HEAD', query: RegistryQuer
     authorization = await authorizationFor(challenge, url, query);
     response = await send(method, url, query, authorization);
   }
-  for (let count = 0; method === 'GET' && count < redirectsMax; count++) {
-    const { location } = response.headers;
-    if (location === undefined || response.statusCode === 200) {
-      break;
-    }
-    response.resume();
-    url = new URL(location, url);
-    response = await send(method, url, query, url.origin === query.url.origin ? authorization : undefined);
-  }
-  return response;
+  if (method !== 'GET') return response;
+  return followRedirects(url, response, (next) =>
+    send(method, next, query, next.origin === url.origin ? authorization : undefined),
+  );
 }
 
 /** Returns a query for each server that nodes would ask, in their order. `resource` is such as manifests/TAG. */
