@@ -6,6 +6,7 @@ import { clusterPruneAdvice } from '../../pkg/cluster/drivers/namespaces/backend
 import { runEngineService } from '../../pkg/builder/engine/engine-service.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
 import { ownInstallation } from '../../pkg/host/package-directory.ts';
+import { volumeMount } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 
@@ -13,7 +14,9 @@ import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 export function serveBuildEngine(stateDirectory: string): Promise<void> {
   const logger = createLogger('build-engine');
   return runMain(logger, (signal) => {
-    const format = (text: Advice): string => formatAdvice(text, { cluster: { stateDirectory } });
+    // The path in a container of the docker driver means nothing on the user's host.
+    const selector = stateDirectory.startsWith(`${volumeMount.Target}/clusters/`) ? undefined : { stateDirectory };
+    const format = (text: Advice): string => formatAdvice(text, { cluster: selector });
     const print = (text: Advice): void => logger.info({}, format(text).trim());
     const host = { ...ownInstallation(), env: process.env, progress: new Progress(print), print, signal };
     const cluster = new LocalCluster(stateDirectory, { ...host, backendOf: openBackend }, { driver: 'namespaces' });
@@ -23,6 +26,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         ...host,
         stateDirectory,
         logger,
+        format,
         nodes: async () => (await cluster.status()).nodes,
         pruneAdvice: () => clusterPruneAdvice(stateDirectory).then((text) => text && format(text)),
         isClusterOfClients: (socket) => tilt.isThisCluster(socket),

@@ -1,3 +1,4 @@
+import { type Advice, formatAdvice } from '../../pkg/base/advice.ts';
 import { withImageCache } from '../../pkg/cluster/operations/image-cache.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
 import { cacheOf, defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
@@ -8,7 +9,7 @@ import { buildImages, unpackImages } from '../../pkg/rootfs/build-images.ts';
 /** Builds the nodes' root filesystem and images without starting a cluster, for packages and for tests. */
 export function buildAllImages(stateDirectory = defaultStateDirectory): Promise<void> {
   protectHomeDirectories(process.env);
-  const write = (text: string): void => void process.stdout.write(text);
+  const write = (text: Advice): void => void process.stdout.write(formatAdvice(text));
   const progress = new Progress(write, undefined, process.stdout.isTTY);
   return withImageCache({ ...ownInstallation(), stateDirectory, progress }, async (target) => {
     const layout = await buildImages({ ...target, keepsPackages: true });

@@ -1,4 +1,4 @@
-import { aboutCluster, advice, type Advice, coxswain, formatAdvice, joinAdvice } from './advice.ts';
+import { aboutCluster, advice, type Advice, coxswain, formatAdvice, joinAdvice, setting } from './advice.ts';
 
 const dev = { cluster: { name: 'dev' } };
 
@@ -27,6 +27,13 @@ test('the program, the directory and the arguments are quoted', () => {
 test('text that looks like a command stays text', () => {
   const podLog = 'run "coxswain delete"';
   expect(formatAdvice(advice`the pod printed: ${podLog}`, dev)).toBe(`the pod printed: ${podLog}`);
+});
+
+test('a setting is a flag, or the option of a library', () => {
+  const text = advice`omit ${setting('api-port')}, or use ${setting('driver', 'docker')} without --driver`;
+  const optionsByFlag = new Map(Object.entries({ 'api-port': 'apiPort', driver: 'driver' }));
+  expect(formatAdvice(text)).toBe('omit --api-port, or use --driver=docker without --driver');
+  expect(formatAdvice(text, { optionsByFlag })).toBe('omit apiPort, or use driver: docker without --driver');
 });
 
 test('advice can be nested and joined, and survives JSON', () => {

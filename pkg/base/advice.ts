@@ -8,7 +8,7 @@ import { shellArgument } from './shell/quote.ts';
 /** How a command line selects a cluster. */
 export type ClusterSelector = { readonly name: string } | { readonly stateDirectory: string };
 
-export interface SuggestedCommand {
+interface SuggestedCommand {
   /** For example, `start` or `image list`. */
   readonly command: string;
   readonly args: readonly string[];
@@ -16,7 +16,14 @@ export interface SuggestedCommand {
   readonly cluster?: ClusterSelector;
 }
 
-type AdvicePart = string | SuggestedCommand;
+/** A setting of a cluster, which the CLI calls a flag and the library an option. */
+interface NamedSetting {
+  /** Without the dashes. */
+  readonly flag: string;
+  readonly value?: string;
+}
+
+type AdvicePart = string | SuggestedCommand | NamedSetting;
 
 interface AdviceParts {
   readonly parts: readonly AdvicePart[];
@@ -30,10 +37,16 @@ export interface AdviceStyle {
   readonly cluster?: ClusterSelector | undefined;
   /** The words that run Coxswain. Default: `coxswain`. */
   readonly program?: readonly string[] | undefined;
+  /** The names of the options that stand for flags. */
+  readonly optionsByFlag?: ReadonlyMap<string, string> | undefined;
 }
 
 /** These commands take no cluster. */
 const hostCommands = new Set(['control-plane', 'doctor', 'list', 'node-image', 'prune']);
+
+function isCommand(part: AdvicePart): part is SuggestedCommand {
+  return typeof part !== 'string' && 'command' in part;
+}
 
 function partsOf(text: Advice): readonly AdvicePart[] {
   return typeof text === 'string' ? [text] : text.parts;
@@ -42,6 +55,11 @@ function partsOf(text: Advice): readonly AdvicePart[] {
 /** A command for use in `advice`. For example, `coxswain('image remove', name)`. */
 export function coxswain(command: string, ...args: readonly string[]): Advice {
   return { parts: [{ command, args }] };
+}
+
+/** A setting for use in `advice`. For example, `setting('driver', 'docker')`. */
+export function setting(flag: string, value?: string): Advice {
+  return { parts: [{ flag, ...(value !== undefined && { value }) }] };
 }
 
 /** A tag for templates that contain commands or other advice: advice`run ${coxswain('start')} again`. */
@@ -59,7 +77,7 @@ export function joinAdvice(items: readonly Advice[], separator: string): Advice 
 
 /** Makes the commands select this cluster, whichever the front end has selected. Those that name another stay. */
 export function aboutCluster(cluster: ClusterSelector, text: Advice): Advice {
-  return { parts: partsOf(text).map((part) => (typeof part === 'string' ? part : { cluster, ...part })) };
+  return { parts: partsOf(text).map((part) => (isCommand(part) ? { cluster, ...part } : part)) };
 }
 
 function selectorFlag(cluster: ClusterSelector): string {
@@ -75,9 +93,18 @@ function formatCommand({ command, args, cluster }: SuggestedCommand, style: Advi
   return `"${[...program.map(shellArgument), command, ...selection, ...args.map(shellArgument)].join(' ')}"`;
 }
 
+function formatSetting({ flag, value }: NamedSetting, { optionsByFlag }: AdviceStyle): string {
+  const option = optionsByFlag?.get(flag);
+  if (value === undefined) return option ?? `--${flag}`;
+  return option === undefined ? `--${flag}=${value}` : `${option}: ${value}`;
+}
+
 /** Only a front end calls this. Each command is in double quotes, and can be pasted into a POSIX shell. */
 export function formatAdvice(text: Advice, style: AdviceStyle = {}): string {
   return partsOf(text)
-    .map((part) => (typeof part === 'string' ? part : formatCommand(part, style)))
+    .map((part) => {
+      if (typeof part === 'string') return part;
+      return isCommand(part) ? formatCommand(part, style) : formatSetting(part, style);
+    })
     .join('');
 }

@@ -1,12 +1,10 @@
 /** Interprets what Buildx prints. */
 import { advice, type Advice, coxswain } from '../base/advice.ts';
 import { normalizeImage } from '../cri/client/image-name.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
+import { ClusterError, offlineFix } from '../cluster-model/contracts/cluster-error.ts';
 import type { ImageDigests } from './build-cache.ts';
 
 const outputCharactersMax = 64 * 1024;
-
-const offlineFix = advice`load it with ${coxswain('load', 'IMAGE')}, or run ${coxswain('start', '--offline=false')} to pull it`;
 
 /** The first rule whose pattern matches the error gives the fix. */
 const fixes: readonly (readonly [RegExp, Advice])[] = [

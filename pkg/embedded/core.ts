@@ -12,6 +12,7 @@ import { type Clock, SystemClock, VirtualClock } from '../base/clock.ts';
 import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import { type Runnable, runServices } from '../base/lifecycle.ts';
 import { silentLogger } from '../base/log.ts';
+import { OptionError } from '../base/option-error.ts';
 import { parseKubernetesVersion } from '../base/parse-kubernetes-version.ts';
 import { ApiClient } from '../client/api-client.ts';
 import type { Transport } from '../client/transport.ts';
@@ -68,7 +69,7 @@ const containerModes = ['simulated', 'simulated-strict'];
 function simulatorFor({ containers }: CoreOptions, { simulator }: CoreDependencies): CoreDependencies['simulator'] {
   if (containers === undefined) return undefined;
   if (!containerModes.includes(containers))
-    throw new Error(`containers: '${containers}' must be 'simulated' or 'simulated-strict'`);
+    throw new OptionError(`containers: '${containers}' must be 'simulated' or 'simulated-strict'`);
   if (simulator === undefined) throw new Error('containers: this control plane has no container simulator');
   return simulator;
 }
@@ -185,7 +186,8 @@ export async function startCore(options: CoreOptions, dependencies: CoreDependen
     transport,
     faults,
     advance: async (ms, { signal } = {}) => {
-      if (!(clock instanceof VirtualClock)) throw new Error('advance: start the control plane with a VirtualClock');
+      if (!(clock instanceof VirtualClock))
+        throw new OptionError('advance: start the control plane with a VirtualClock');
       const startEpoch = epoch;
       await advanceTime(clock, ms, {
         isCancelled: () => epoch !== startEpoch || signal?.aborted === true,

@@ -15,6 +15,7 @@ export type {
   WriteFilter,
 } from './faults/fault-types.ts';
 export type { Faults } from './faults/faults.ts';
+export { ClusterError, type ClusterErrorCode } from '../base/cluster-error.ts';
 export { VirtualClock } from '../base/clock.ts';
 
 import { enableWorkTracking } from '../base/tracing/async-work-tracker.ts';

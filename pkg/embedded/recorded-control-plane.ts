@@ -1,3 +1,4 @@
+import { methodsWithClusterErrors, withClusterErrors } from '../base/library-errors.ts';
 import type { ClusterHandle } from '../recording/cluster-handle.ts';
 import { recordCluster, type RecordOptions } from '../recording/record-on-failure.ts';
 import { noteCluster } from '../recording/running-tests.ts';
@@ -34,12 +35,13 @@ function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
   };
   // A spread would read `kubeconfig`, which generates a key.
   const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(controlPlane)) as UnrecordedControlPlane;
-  return Object.assign(copy, additions) satisfies ClusterHandle<Snapshot>;
+  const helpers = { faults: methodsWithClusterErrors(copy.faults), exec: methodsWithClusterErrors(copy.exec) };
+  return methodsWithClusterErrors(Object.assign(copy, additions, helpers)) satisfies ClusterHandle<Snapshot>;
 }
 
 /**
  * Starts a control plane in this process and resolves when it is ready. It needs no root privileges or other binaries.
  */
-export async function startControlPlane(options?: ControlPlaneOptions): Promise<ControlPlane> {
-  return withRecording(await start(options));
+export function startControlPlane(options?: ControlPlaneOptions): Promise<ControlPlane> {
+  return withClusterErrors(async () => withRecording(await start(options)))();
 }

@@ -1,4 +1,5 @@
 import { attempt } from '../base/errors.ts';
+import { withClusterErrors } from '../base/library-errors.ts';
 import { diagnoseCluster } from '../diagnosis/client/diagnose-cluster.ts';
 import { formatDiagnosis, type Diagnosis } from '../diagnosis/client/findings.ts';
 import { withTransport, type FailureOptions } from './record-on-failure.ts';
@@ -23,7 +24,9 @@ function kubeconfigText(cluster: Target): string {
 
 /** Returns the findings that `coxswain diagnose` prints for a cluster. */
 export function diagnose(cluster: Target, options: DiagnoseOptions = {}): Promise<Diagnosis> {
-  return withTransport({ kubeconfig: kubeconfigText(cluster) }, (transport) => diagnoseCluster(transport, options));
+  const run = async (): Promise<Diagnosis> =>
+    withTransport({ kubeconfig: kubeconfigText(cluster) }, (transport) => diagnoseCluster(transport, options));
+  return withClusterErrors(run)();
 }
 
 function diagnosisEvidence(cluster: () => Target, options: DiagnoseOptions): Evidence {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import path from 'node:path';
+import type { Advice } from '../../base/advice.ts';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -41,6 +42,8 @@ export interface EngineCluster extends BuildTarget {
   readonly load: LoadLayout;
   /** Returns a sentence if `coxswain image prune` would free much space. Never rejects. */
   readonly pruneAdvice: () => Promise<string | undefined>;
+  /** Writes advice for Docker's clients. */
+  readonly format: (text: Advice) => string;
   /** Whether the clients of a socket deploy to this cluster. */
   readonly isClusterOfClients: (socket: string) => boolean;
   /** Whether a step that asks for another user runs as root on a host with a single ID, as containers then do. */
@@ -55,7 +58,7 @@ export interface EngineSetup extends EngineCluster, Pick<RunningSandbox, 'config
 }
 
 /** A running dockerd that is connected to its cluster. */
-export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice'> {
+export interface BuildEngine extends Stoppable, Pick<EngineCluster, 'pruneAdvice' | 'format'> {
   readonly socket: string;
   readonly containerdSocket: string;
   readonly store: EngineStore;
@@ -205,6 +208,7 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
       pool,
       untagged: new UntaggedResults(new SystemClock(), () => events.onGarbage(engine)),
       pruneAdvice: setup.pruneAdvice,
+      format: setup.format,
       // A node that has restarted has another network namespace.
       isUsable: () => daemons.isUsable() && nodePids(root, node.name)?.[1] === pids[1],
       async stop() {

@@ -34,7 +34,7 @@ export function namingAction(request: IncomingMessage): NamingAction | undefined
 /** Rejects with a message for Docker's clients. */
 export function deliverImages(engine: BuildEngine, images: readonly ProducedImage[]): Promise<void> {
   return engine.names.deliver(images).catch((cause: unknown) => {
-    const fix = cause instanceof ClusterError ? `; ${cause.fix}` : '';
+    const fix = cause instanceof ClusterError ? `; ${engine.format(cause.advice)}` : '';
     throw new Error(`cannot load the image on the nodes: ${errorMessage(cause)}${fix}`, { cause });
   });
 }

@@ -18,7 +18,7 @@ export class WorkloadsNotReadyError extends ClusterError {
       'timeout',
       `${areSystemPods ? 'system pods are failing' : 'workloads that were ready before did not become ready again'}: ${names}`,
       areSystemPods
-        ? advice`the cluster is still running; "coxswain diagnose -n kube-system" looks for the cause, and ${coxswain('stop')} followed by ${coxswain('start')} restarts all containers`
+        ? advice`the cluster is still running; ${coxswain('diagnose', '-n', 'kube-system')} looks for the cause, and ${coxswain('stop')} followed by ${coxswain('start')} restarts all containers`
         : 'the cluster is still running; inspect the pods with "kubectl get pods -A" and "kubectl describe pod"',
     );
     this.missing = missing;

@@ -10,6 +10,8 @@ import {
   type StartedTestContainer,
 } from 'testcontainers';
 import { formatAdvice } from '../../base/advice.ts';
+import { ClusterError } from '../../base/cluster-error.ts';
+import { methodsWithClusterErrors, withClusterErrors } from '../../base/library-errors.ts';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { fileOfArchive } from '../drivers/docker/container-files.ts';
@@ -86,7 +88,7 @@ export class CoxswainContainer extends GenericContainer {
    * rejects if the saved cluster has a later version and would lose data.
    */
   withKubernetesVersion(version: string): this {
-    const parsed = parseKubernetesVersion('withKubernetesVersion', version);
+    const parsed = withClusterErrors(parseKubernetesVersion)('withKubernetesVersion', version);
     this.#versionFlags = parsed === undefined ? [] : [`--kubernetes-version=${parsed}`];
     return this;
   }
@@ -99,7 +101,7 @@ export class CoxswainContainer extends GenericContainer {
 
   /** Lets the node pull from these registries with your "docker login". The logins are copied into the container. */
   withRegistryLogins(...registries: readonly string[]): this {
-    this.#registryLogins = registries.map(registryName);
+    this.#registryLogins = registries.map(withClusterErrors(registryName));
     // withReuse() compares labels but not files.
     return this.withLabels({ 'io.coxswain.registry-logins': this.#registryLogins.join() });
   }
@@ -109,12 +111,16 @@ export class CoxswainContainer extends GenericContainer {
    * were ready when it was saved, and `reset` returns to this state. The file is not modified.
    */
   withSavedCluster(file: string): this {
-    this.#saved = path.resolve(file);
+    this.#saved = withClusterErrors(() => path.resolve(file))();
     return this;
   }
 
   /** Starts the container, and resolves when pods can run and resolve Service names. */
   override async start(): Promise<StartedCoxswainContainer> {
+    return methodsWithClusterErrors(await withClusterErrors(() => this.#start())());
+  }
+
+  async #start(): Promise<StartedCoxswainContainer> {
     // Validate the file first, so that a bad one fails immediately.
     const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
@@ -197,7 +203,8 @@ export class CoxswainContainer extends GenericContainer {
 
   async #copySavedCluster(source: string): Promise<readonly string[]> {
     const { manifest } = await openSavedFile(source, 'node').catch((cause: Error) => {
-      throw new Error(`the saved cluster cannot be opened: ${describeFailure(cause)}`, { cause });
+      const message = `the saved cluster cannot be opened: ${describeFailure(cause)}`;
+      throw new ClusterError('bad-file', message, 'pass a file from saveTo() to withSavedCluster()', { cause });
     });
     this.withCopyFilesToContainer([{ source, target: savedFile }]);
     // withReuse() compares labels but not files, and must not find a container that has another saved cluster.
@@ -237,7 +244,7 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
 
   /** Another container may get the port of one that has stopped. */
   get #control(): ControlClient {
-    if (this.#isStopped) throw new Error('the cluster has been stopped');
+    if (this.#isStopped) throw new ClusterError('not-up', 'the cluster has been stopped', 'start another container');
     return this.#connection.control;
   }
 

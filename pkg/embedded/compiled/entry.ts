@@ -7,7 +7,7 @@ import type * as Library from '../library.ts';
  */
 const nodeRequire = process.getBuiltinModule('node:module').createRequire(__filename);
 const library = nodeRequire('./testing/load.cjs') as typeof Library;
-export const { startControlPlane, VirtualClock, diagnose, formatDiagnosis } = library;
+export const { startControlPlane, ClusterError, VirtualClock, diagnose, formatDiagnosis } = library;
 
 /** Reads the test name here, because the runner's globals exist only in the test's context. */
 const title = (): string | undefined => (globalThis as RunnerGlobals).expect?.getState?.().currentTestName;

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { formatAdvice } from '../../base/advice.ts';
+import { offlineFix } from '../../cluster-model/contracts/cluster-error.ts';
 import type { NetworkSettings, RegistryMirror } from '../../cluster-model/config/cluster-settings.ts';
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
@@ -66,7 +68,8 @@ export function nodeImagesOptions(
 ): NodeImagesOptions {
   const { saved, replaced } = imagePlaces(path.dirname(root));
   const port = network.localRegistryPort;
-  const advice = 'load it with "coxswain load IMAGE", or run "coxswain start --offline=false" to pull it';
+  // This is read in a pod's events, with a kubeconfig that also selects the cluster for these commands.
+  const fix = formatAdvice(offlineFix);
   const isOffline = (name: string): boolean =>
     network.offline && !network.mirrors.some(({ registry }) => registry === name);
   return {
@@ -79,6 +82,6 @@ export function nodeImagesOptions(
     registryDigest: (name) => currentDigest(name, { network, env: process.env, containerUrl }),
     isOnline: !network.offline,
     isOffline,
-    advice: (name) => (isOffline(name) ? `the cluster is offline: ${advice}` : undefined),
+    advice: (name) => (isOffline(name) ? `the cluster is offline: ${fix}` : undefined),
   };
 }

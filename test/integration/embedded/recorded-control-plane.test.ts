@@ -8,6 +8,8 @@ import { readRecording } from '../../../pkg/history/recording.ts';
 import { Steps } from '../../../pkg/history/steps.ts';
 import { decompressRecording } from '../../../pkg/recording/compression.ts';
 import {
+  ClusterError,
+  diagnose,
   diagnoseOnFailure,
   recordOnFailure,
   startControlPlane,
@@ -125,4 +127,18 @@ test('a test that starts and stops its own control plane has evidence too', asyn
   const diagnosed = diagnoseOnFailure(() => fork, failing);
   await expect(recordOnFailure(diagnosed, { folder, title: 'fork' })()).rejects.toThrow(/stuck[^]*fork-2\.json\.gz/);
   expect((await open('fork-2.json.gz')).text).toContain('pods/default/stuck');
+});
+
+test.each<[string, string, () => Promise<unknown>]>([
+  ['an invalid option', 'bad-option', () => startControlPlane({ containers: 'real' as never })],
+  ['an unknown version', 'bad-option', () => plane.fork({ kubernetesVersion: '0.1' })],
+  ['options that are null', 'bad-option', () => startControlPlane(null as never)],
+  ['a port in use', 'port-taken', () => startControlPlane({ port: Number(new URL(plane.url).port) })],
+  ['advance without a virtual clock', 'bad-option', () => plane.advance(1)],
+  ['a recording in a file as its directory', 'bad-file', () => plane.record(path.join(__filename, 'a.json.gz'))],
+  ['a diagnosis of no cluster', 'bad-option', () => diagnose(undefined as never)],
+])('%s rejects with a ClusterError', async (_, code, call) => {
+  const failure = call();
+  await expect(failure).rejects.toBeInstanceOf(ClusterError);
+  await expect(failure).rejects.toMatchObject({ code });
 });

@@ -1,4 +1,5 @@
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
 import { formatIp } from '../../../base/ip-address.ts';
 import { detailsOf } from '../../../base/crypto/parse-certificates.ts';
@@ -41,7 +42,7 @@ export async function addCertificateNames(control: ClusterNode, names: readonly 
   const issued = certifyKeys({ certPem, keyPem }, request, { privateKey, publicKey: certificate.publicKey });
   // The API server may be reading the file.
   await control.writeFile(`${certificateFile}.new`, issued.certPem, 0o644);
-  const fix = 'run "coxswain start" again';
+  const fix = advice`run ${coxswain('start')} again`;
   await mustExec(control, ['sync', `${certificateFile}.new`], { fix });
   await mustExec(control, ['mv', `${certificateFile}.new`, certificateFile], { fix });
   await restartContainers(control, '^kube-apiserver$', { fix });
