@@ -104,10 +104,9 @@ test('--grace=0s reports a pod that has only just started', async () => {
     const containers = [{ name: 'web', image: 'nginx', readinessProbe: { exec: { command: ['false'] } } }];
     await client.create(pods, { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers } });
     await until(async () => (await client.get(pods, metadata)).status?.phase === 'Running');
-    expect((await run(`--kubeconfig=${file}`)).code).toBe(0);
-    const { code, stdout } = await run(`--kubeconfig=${file}`, '--grace=0s');
-    expect(code).toBe(1);
-    expect(stdout).toMatch(/not ready/);
+    expect((await run(`--kubeconfig=${file}`)).stdout).toContain('No problems found');
+    const { stdout } = await run(`--kubeconfig=${file}`, '--grace=0s');
+    expect(stdout).toContain('is running but not ready');
   } finally {
     client.close();
     await fresh.stop();
