@@ -25,7 +25,7 @@ interface NamedSetting {
 
 type AdvicePart = string | SuggestedCommand | NamedSetting;
 
-interface AdviceParts {
+export interface AdviceParts {
   readonly parts: readonly AdvicePart[];
 }
 
