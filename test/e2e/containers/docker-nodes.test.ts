@@ -132,6 +132,28 @@ test('nodes reach the host, and its loopback interface only at an allowed port',
   expect([allowed?.stdout, other?.code]).toEqual(['loopback', 7]);
 });
 
+test('another loopback port opens and closes in the running container', async () => {
+  const [first, second] = loopbackServers.map(portOf);
+  const script = `for port in ${first} ${second}; do curl -s http://host.coxswain.internal:$port || printf closed; echo; done`;
+  await onWorker('echo same boot > /run/marker');
+  await coxswain('start', `--host-loopback-port=${second}`);
+  expect((await onWorker(script)).stdout).toBe('loopback\nloopback\n');
+  await coxswain('start', `--close-host-loopback-port=${second}`);
+  expect((await onWorker(script)).stdout).toBe('loopback\nclosed\n');
+  expect((await onWorker('cat /run/marker')).stdout).toBe('same boot\n');
+});
+
+test('a node reaches the API server of another cluster', async () => {
+  await coxswain('create', 'spoke', '--driver=docker', '--quick', `--kubeconfig=${path.join(directory, 'spoke')}`);
+  try {
+    const { stdout: kubeconfig } = await run(['kubeconfig', 'spoke', '--internal']);
+    const script = 'cat > /tmp/spoke; kubectl --kubeconfig=/tmp/spoke get --raw /readyz';
+    expect((await run(['shell', '--name=default', '--', 'sh', '-c', script], kubeconfig)).stdout).toBe('ok');
+  } finally {
+    await coxswain('delete', 'spoke', '--force');
+  }
+});
+
 test('a node can be disconnected, and the logs of all nodes are exported', async () => {
   const reachesApi = async (): Promise<boolean> => (await onWorker('curl -sk -m 3 https://m-k8s:6443')).code === 0;
   await coxswain('disconnect', 'w1-k8s');

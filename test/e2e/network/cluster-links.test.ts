@@ -4,7 +4,7 @@ import path from 'node:path';
 import { listen } from '../../../pkg/base/http/listen.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
-import { cli, repository } from '../../support/temporary-cluster.ts';
+import { cli, repository } from '../../support/checkout.ts';
 
 jest.setTimeout(900_000);
 const directory = temporaryDirectory('links-');

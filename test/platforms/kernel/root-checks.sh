@@ -11,7 +11,7 @@ start_nfs_server() {
 sandbox=$(pgrep -of init-sandbox.sh)
 modprobe nfsd; mkdir -p /exported/{data,old}
 ip netns add nfs
-ip -n nfs link add eth0 type veth peer name nfs netns "$sandbox"
+ip -n nfs link add eth0 mtu 9000 type veth peer name nfs mtu 9000 netns "$sandbox"
 nsenter -t "$sandbox" -n ip link set nfs master lab0 up
 printf '%s\n' 'link set lo up' 'link set eth0 up' 'addr add 192.168.1.100/24 dev eth0' | ip -n nfs -batch -
 ip netns exec nfs sh -ec 'mountpoint -q /proc/fs/nfsd && umount /proc/fs/nfsd; mount -t nfsd nfsd /proc/fs/nfsd

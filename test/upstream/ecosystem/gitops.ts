@@ -91,22 +91,22 @@ interface GitOpsTool {
   remove(): Promise<unknown>;
 }
 
-/** Checks a sync from a Git server in the cluster, a second commit, a drift and a deletion. */
-export async function checkGitOps(cluster: Cluster, tool: GitOpsTool): Promise<void> {
+/** Checks a sync from a Git server in the cluster to `target`, a second commit, a drift and a deletion. */
+export async function checkGitOps(cluster: Cluster, tool: GitOpsTool, target = cluster): Promise<void> {
   const objects = async (): Promise<readonly string[]> => {
-    const names = await cluster.kubectl('get', '--namespace=web', 'deployments,configmaps', '--output=name');
+    const names = await target.kubectl('get', '--namespace=web', 'deployments,configmaps', '--output=name');
     return names.split('\n').filter((name) => name !== '' && name !== 'configmap/kube-root-ca.crt');
   };
   const greets = (greeting: string): Promise<boolean> =>
     eventually(`a pod with GREETING=${greeting}`, async () => {
-      const output = await cluster.kubectl('exec', '--namespace=web', 'deployment/web', '--', 'env');
+      const output = await target.kubectl('exec', '--namespace=web', 'deployment/web', '--', 'env');
       return output.includes(`GREETING=${greeting}\n`);
     });
 
   step('Start a Git server');
   await cluster.apply(gitServer);
   await cluster.waitFor('default', 'condition=Ready', 'pod/git');
-  await cluster.kubectl('create', 'namespace', 'web');
+  await target.kubectl('create', 'namespace', 'web');
 
   step('Sync the first commit');
   const first = await commit(cluster, deployment('hello'), configMap);
@@ -117,16 +117,16 @@ export async function checkGitOps(cluster: Cluster, tool: GitOpsTool): Promise<v
 
   step('Sync a commit that changes one object and removes another');
   await tool.synced(await commit(cluster, deployment('goodbye')));
-  await cluster.waitFor('web', 'delete', 'configmap/obsolete');
+  await target.waitFor('web', 'delete', 'configmap/obsolete');
   await greets('goodbye');
 
   step('Revert a drift');
-  await cluster.kubectl('scale', '--namespace=web', 'deployment/web', '--replicas=0');
-  await cluster.waitFor('web', 'jsonpath={.spec.replicas}=1', 'deployment/web');
+  await target.kubectl('scale', '--namespace=web', 'deployment/web', '--replicas=0');
+  await target.waitFor('web', 'jsonpath={.spec.replicas}=1', 'deployment/web');
   await greets('goodbye');
 
   step('Delete the application');
   await tool.remove();
-  await cluster.waitFor('web', 'delete', 'deployment/web');
+  await target.waitFor('web', 'delete', 'deployment/web');
   assert.deepEqual(await objects(), []);
 }
