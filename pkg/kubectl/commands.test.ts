@@ -230,11 +230,9 @@ test('completes commands, flags, resource types, names and namespaces', async ()
   expect(await words('describe ns/kube-s')).toEqual(['ns/kube-system']);
 });
 
-test("flags that Coxswain 1.36.0 had in addition to upstream's still take effect", async () => {
-  await ok('create deployment former --image=nginx --replicas=0');
-  expect(await ok('set image deployments --field-selector=metadata.name=former nginx=nginx:2')).toBe(
-    'deployment.apps/former image updated\n',
-  );
-  await ok('rollout undo deployment/former --field-manager=mine --dry-run=client');
-  expect(await ok('set image --help')).not.toContain('--field-selector');
+test.each([
+  ['set image deployments --field-selector=metadata.name=a nginx=nginx:2', '--field-selector'],
+  ['rollout undo deployment/a --field-manager=mine', '--field-manager'],
+])('"%s" is rejected, as by upstream', async (line, flag) => {
+  expect((await kubectl(line)).err).toContain(`unknown flag: ${flag}`);
 });
