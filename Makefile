@@ -15,23 +15,19 @@ COXSWAIN := node dist/coxswain/start.cjs
 # After a build, tests start its commands instead of bundling the sources again.
 RUN_TESTS = COXSWAIN_TEST_BUILD=1 node --import tsx test/support/runner/main.ts --install $(call switch_flag,STRICT,strict)
 
-# The cluster targets call "coxswain cluster". docs/reference/configuration.md lists their variables.
-# MACHINES is 1.36.0's name of DRIVER.
-NODE_DRIVER := $(or $(DRIVER),$(MACHINES))
+# docs/reference/configuration.md lists the variables of the cluster targets.
 value_flag = $(if $($(1)),--$(2)=$($(1)))
 switch_flag = $(if $(filter-out 0 false,$($(1))),--$(2))
 # Only from the command line: other tools export a variable of this name.
 VERSION_FLAG := $(if $(filter command line,$(origin KUBERNETES_VERSION)),$(call value_flag,KUBERNETES_VERSION,kubernetes-version))
-CLUSTER := $(strip \
-  $(call value_flag,NODE_DRIVER,driver) $(call value_flag,CONTROL_PLANES,control-planes) \
-  $(call value_flag,WORKERS,workers) $(call value_flag,NETWORK,network) $(call value_flag,PORT,api-port) \
-  $(call value_flag,RUNTIME,runtime) $(call value_flag,SKIP_PHASES,skip-phases) $(call value_flag,BUILD,build) \
-  $(call value_flag,POD_NETWORK_CIDR,pod-network-cidr) $(call switch_flag,OFFLINE,offline) \
-  $(call switch_flag,UPLINK,uplink) $(call switch_flag,ALL_IN_ONE,all-in-one) $(call switch_flag,QUICK,quick) \
-  $(VERSION_FLAG))
-OWN_CLUSTER := --state-dir=.coxswain $(call value_flag,NODE_DRIVER,driver)
+CLUSTER := --state-dir=.coxswain $(call value_flag,DRIVER,driver)
+SETTINGS := $(strip --preset=tutorial $(VERSION_FLAG) $(call value_flag,PORT,api-port) \
+  $(call value_flag,CONTROL_PLANES,control-planes) $(call value_flag,WORKERS,workers) $(call switch_flag,QUICK,quick) \
+  $(call value_flag,RUNTIME,runtime) $(call value_flag,POD_NETWORK_CIDR,pod-network-cidr) \
+  $(call value_flag,NETWORK,network) $(call switch_flag,UPLINK,offline=false) $(call switch_flag,OFFLINE,offline) \
+  $(if $(SKIP_PHASES),--disable=$(subst addon/,,$(SKIP_PHASES))) $(if $(FROM),--from='$(FROM)'))
 
-# Every target outside dist is phony. Targets that have the same recipe get it under "Shared recipes".
+# Every target outside dist is phony.
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9_-]*\):.*/\1/p' $(MAKEFILE_LIST))
 
 help:
@@ -42,37 +38,44 @@ help:
 ##@ Clusters (in .coxswain)
 
 demo: check-host dist/coxswain.cjs ## Start a cluster, deploy nginx, and request it through a Service
+	@$(COXSWAIN) demo $(CLUSTER) $(SETTINGS)
 
 up: check-host dist/coxswain.cjs ## Create or start the cluster (KUBERNETES_VERSION, DRIVER, WORKERS, CONTROL_PLANES, PORT, QUICK=1, OFFLINE=1, FROM)
-	@$(COXSWAIN) cluster up $(CLUSTER) $(if $(FROM),--from='$(FROM)')
+	@$(COXSWAIN) create --reuse $(CLUSTER) $(SETTINGS)
 
 status: dist/coxswain.cjs ## Show nodes, pods and published ports
+	@$(COXSWAIN) status $(CLUSTER)
 
 stop: dist/coxswain.cjs ## Stop the cluster and keep its data (FORCE=1 does not wait for pods to exit)
-	@$(COXSWAIN) cluster stop --state-dir=.coxswain $(CLUSTER) $(if $(filter command line,$(origin FORCE)),$(call switch_flag,FORCE,force))
+	@$(COXSWAIN) stop $(CLUSTER) $(if $(filter command line,$(origin FORCE)),$(call switch_flag,FORCE,force))
 
 down: dist/coxswain.cjs ## Delete the cluster (PURGE=1 also removes the built images)
-	@$(COXSWAIN) cluster down --state-dir=.coxswain $(CLUSTER) $(if $(PURGE),--purge; deploy/build/share.sh forget images || true)
+	@$(COXSWAIN) delete $(CLUSTER) $(if $(PURGE),--purge; deploy/build/share.sh forget images || true)
 
 save: dist/coxswain.cjs ## Save the running cluster to FILE, for "make up FROM=FILE"
-	@$(COXSWAIN) cluster save $(if $(FILE),'$(FILE)') $(CLUSTER)
+	@$(COXSWAIN) save $(CLUSTER) $(if $(FILE),'$(FILE)')
 
 reset: dist/coxswain.cjs ## Restore the cluster to its initial state
+	@$(COXSWAIN) reset $(CLUSTER)
 
 fork: dist/coxswain.cjs ## Start a copy of the running cluster in the directory TO
-	@$(COXSWAIN) cluster fork $(if $(TO),'$(TO)') $(CLUSTER)
+	@$(COXSWAIN) fork $(CLUSTER) $(call value_flag,PORT,api-port) $(if $(TO),'$(if $(filter /%,$(firstword $(TO))),,./)$(TO)')
 
 upgrade: dist/coxswain.cjs ## Upgrade the running cluster to this release, or to KUBERNETES_VERSION
+	@$(COXSWAIN) upgrade $(CLUSTER) $(VERSION_FLAG)
 
 load: dist/coxswain.cjs ## Copy the image, archive or OCI layout LOAD to all nodes
 	@[ -n '$(LOAD)' ] || { echo 'usage: make load LOAD=image-or-file' >&2; exit 2; }
-	@$(COXSWAIN) load $(OWN_CLUSTER) '$(LOAD)'
+	@$(COXSWAIN) load $(CLUSTER) '$(LOAD)'
 
 shell: dist/coxswain.cjs ## Open a shell on NODE (default: m-k8s)
-	@$(COXSWAIN) shell $(OWN_CLUSTER) $(NODE) || [ -t 0 ]
+	@$(COXSWAIN) shell $(CLUSTER) $(NODE) || [ -t 0 ]
 
 disconnect: dist/coxswain.cjs ## Disconnect NODE from the network
+	@$(COXSWAIN) disconnect $(CLUSTER) $(NODE)
+
 connect: dist/coxswain.cjs ## Reconnect NODE
+	@$(COXSWAIN) connect $(CLUSTER) $(NODE)
 
 ##@ Web interfaces
 
@@ -154,14 +157,6 @@ vagrant-test: dist/coxswain.cjs ## Test the Vagrantfile in emulated virtual mach
 bench: build ## Run the benchmark NAME, which test/bench/README.md lists with its variables
 	@test/bench/run.sh '$(NAME)'
 
-# Shared recipes
-
-demo status reset upgrade:
-	@$(COXSWAIN) cluster $@ --state-dir=.coxswain $(CLUSTER)
-
-disconnect connect:
-	@$(COXSWAIN) cluster $@ $(NODE) $(CLUSTER)
-
 # Prerequisites
 
 # npm writes .package-lock.json last. A build installs only the runtime dependencies, which do not include Jest.
@@ -178,4 +173,4 @@ dist/index.cjs: dist/coxswain.cjs | node_modules
 
 # Reports an unsupported host before anything is installed or built.
 check-host:
-	@$(if $(filter docker vagrant,$(NODE_DRIVER)),,deploy/build/check-host.sh .coxswain $(PORT))
+	@$(if $(filter docker vagrant,$(DRIVER)),,deploy/build/check-host.sh .coxswain $(PORT))

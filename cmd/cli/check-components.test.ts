@@ -91,6 +91,6 @@ describe('a gate that is not implemented', () => {
 
   test("is accepted with its default value, or if it only tunes upstream's implementation", () => {
     const featureGates = { PodDeletionCost: true, AllAlpha: false, EventedPLEG: true };
-    expect(checkRequestedComponents({ featureGates }).warnings).toEqual([expect.stringContaining('EventedPLEG')]);
+    expect(checkRequestedComponents({ featureGates })).toEqual([expect.stringContaining('EventedPLEG')]);
   });
 });

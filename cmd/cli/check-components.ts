@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { chooseVersion, type VersionChoice } from '../../pkg/api/features/fallback-version.ts';
 import { requireSupportedGateFlags, requireSupportedGates } from '../../pkg/api/features/supported-gates.ts';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
@@ -32,6 +31,8 @@ import { checkQuickArgs } from '../single-node/component-args.ts';
 import { impliedApiserverArgs, optionsOfArgs } from './component-options.ts';
 import { checkFlagFileContents } from './check-flag-files.ts';
 import { checkKubeadmPatches, patchedFields } from './check-patches.ts';
+import type { ComponentCheckResult } from '../../pkg/cluster/check-components.ts';
+import { rejectRemovedSettings } from '../../pkg/api/features/removed-settings.ts';
 
 interface FlagTable {
   readonly rows: readonly OptionRow[];
@@ -160,30 +161,23 @@ function checkGateSupport(spec: ClusterSpec, version: KubernetesVersion): void {
   requireSupportedGateFlags(kubernetesArgs, version);
 }
 
-export interface CheckedComponents {
-  readonly warnings: readonly string[];
-  /** The version for a new cluster, if the request names none and the default does not accept it. */
-  readonly fallback?: VersionChoice;
-}
-
-/** Like `checkComponents`, for a request that may leave the version open. */
-export function checkRequestedComponents(spec: ClusterSpec): CheckedComponents {
-  const check = (kubernetesVersion: KubernetesVersion): readonly string[] =>
-    checkComponents({ ...spec, kubernetesVersion });
-  const choice: VersionChoice =
-    spec.kubernetesVersion === undefined
-      ? chooseVersion(defaultKubernetesVersion, spec.extraArgs ?? [], check)
-      : { version: spec.kubernetesVersion };
-  const warnings = check(choice.version);
-  checkGateSupport(spec, choice.version);
-  return { warnings, ...(choice.notice !== undefined && { fallback: choice }) };
+/** Like `checkComponents`, but it also rejects a gate that would have no effect, and an API that has been removed. */
+export function checkRequestedComponents(spec: ClusterSpec): readonly string[] {
+  if (spec.kubernetesVersion === undefined) {
+    const check = (kubernetesVersion: KubernetesVersion): unknown => checkComponents({ ...spec, kubernetesVersion });
+    const selection = (version: KubernetesVersion): string => `--kubernetes-version=${version}`;
+    rejectRemovedSettings({ flags: spec.extraArgs ?? [], check, selection }, defaultKubernetesVersion);
+  }
+  const warnings = checkComponents(spec);
+  checkGateSupport(spec, versionOf(spec));
+  return warnings;
 }
 
 /** Checks a spec on the standard input for `startCluster()`, which does not contain the components' option tables. */
 export function checkComponentsOfInput(): void {
-  let result: CheckedComponents | { readonly error: string };
+  let result: ComponentCheckResult;
   try {
-    result = checkRequestedComponents(JSON.parse(readFileSync(0, 'utf8')) as ClusterSpec);
+    result = { warnings: checkRequestedComponents(JSON.parse(readFileSync(0, 'utf8')) as ClusterSpec) };
   } catch (err) {
     if (!(err instanceof OptionError)) throw err;
     result = { error: err.message };

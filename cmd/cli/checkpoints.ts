@@ -2,8 +2,9 @@ import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { defaultCheckpoint } from '../../pkg/cluster/checkpoint/contracts.ts';
 import type { CommandLine } from './command-line.ts';
-import { clusterTitle, selectToDiscard } from './select-cluster.ts';
+import { selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
+import { clusterTitle } from '../../pkg/cluster/directories.ts';
 
 export async function checkpoint(line: CommandLine, session: Session): Promise<void> {
   const name = line.text('as') ?? defaultCheckpoint;
@@ -16,7 +17,7 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
     throw new OptionError('--delete: cannot be used together with --restart-pods');
   }
   // It selects the same cluster as a rollback does, and it can replace a checkpoint.
-  const selected = selectToDiscard(line, session, 'checkpoint');
+  const selected = selectCluster(line, session, line.args[0], { losesData: true });
   const { cluster } = selected;
   if (deletedName !== undefined) {
     await cluster.deleteCheckpoint(deletedName);
@@ -31,7 +32,7 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
 
 export async function rollback(line: CommandLine, session: Session): Promise<void> {
   const name = line.text('to') ?? defaultCheckpoint;
-  const selected = selectToDiscard(line, session, 'rollback');
+  const selected = selectCluster(line, session, line.args[0], { losesData: true });
   await selected.cluster.rollback(name);
   session.print(`Rolled ${clusterTitle(selected)} back to the checkpoint "${name}".`);
 }

@@ -33,17 +33,9 @@ test.each([
   ['create dev', 'cli create dev'],
   ['playground --port=1', 'play --port=1'],
   ['kubelet --v=4', 'kubelet --v=4'],
-  ['cluster list', 'cli list'],
-  ['cluster up --name dev', 'cli create --name dev'],
-  ['cluster stop --name=dev', 'cli stop --name=dev'],
-  ['cluster stop', 'cluster stop'],
-  ['cluster disconnect m-k8s', 'cluster disconnect m-k8s'],
-  ['cluster cut m-k8s --name=dev', 'cli disconnect m-k8s --name=dev'],
   ['dashboard --open', 'cli dashboard --open'],
   ['page --port=1', 'page --port=1'],
   ['play --port=1', 'play --port=1'],
-  ['cluster up --quick', 'cluster up --quick'],
-  ['cluster exec m-k8s crictl ps --name etcd', 'cluster exec m-k8s crictl ps --name etcd'],
 ])('"coxswain %s" is handled as "%s"', (typed, handled) => {
   expect(withEntryPoint(typed.split(' ')).join(' ')).toBe(handled);
 });

@@ -1,13 +1,14 @@
 /** The subcommands of cmd/cli. They are listed here, not in commands.ts, because every component loads this file. */
 export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
+  'demo',
   'checkpoint',
   'rollback',
   'url',
   'report',
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],
   ...['image build', 'image list', 'image tag', 'image remove', 'image prune', 'docker-env'],
-  ...['doctor', 'completion', 'version', 'prune', 'help'],
+  ...['doctor', 'completion', 'version', 'prune', 'node-image', 'help'],
 ] as const;
 export type CommandName = (typeof commandNames)[number];
 
@@ -34,24 +35,11 @@ export function splitCommand(argv: readonly string[]): { readonly name: string; 
   return { name: imageAliases[name] ?? name, words: argv.slice(2) };
 }
 
-/** Commands of `coxswain cluster` that have another name for named clusters. */
-const renamed: Readonly<Record<string, string>> = { up: 'create', down: 'delete', exec: 'shell', cut: 'disconnect' };
-/** Without --name, `coxswain cluster` runs these on the cluster of a state directory. */
-const directoryCommands = [
-  ...['status', 'stop', 'save', 'fork', 'reset', 'upgrade', 'disconnect', 'connect'],
-  ...['help', 'version'],
-];
-
 /** Returns the arguments of `coxswain`, starting with the name of the bundle that handles them. */
 export function withEntryPoint(argv: readonly string[]): readonly string[] {
-  const [first = '', second = '', ...rest] = argv;
+  const [first = ''] = argv;
   if (first === 'playground') return ['play', ...argv.slice(1)];
   if (['', '__complete', 'kind', imageGroup].includes(first) || first.startsWith('-') || isCommand(first))
     return ['cli', ...argv];
-  if (first !== 'cluster') return argv;
-  // Accept k3d's syntax: "cluster list", "cluster create dev".
-  const flags = second === 'exec' ? rest.slice(0, 1) : rest;
-  const isNamed = flags.some((word) => /^--name(=|$)/.test(word));
-  const command = isNamed && Object.hasOwn(renamed, second) ? (renamed[second] ?? '') : second;
-  return isCommand(command) && (isNamed || !directoryCommands.includes(command)) ? ['cli', command, ...rest] : argv;
+  return argv;
 }

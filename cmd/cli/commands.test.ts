@@ -1,4 +1,4 @@
-// Runs the command lines of coxswain, "coxswain cluster" and kind against a back end that records its calls.
+// Runs the command lines of coxswain and kind against a back end that records its calls.
 import path from 'node:path';
 import { replaceExports, SimulatedHost } from '../../pkg/base/testing/simulated-host/simulated-host.ts';
 import {
@@ -36,13 +36,6 @@ replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOfDri
 replaceExports('cluster/drivers/vagrant/host-checks', { vagrantChecks: checksOfDriver('vagrant') });
 replaceExports('cluster/saved/open-cluster', {
   readManifest: async (file: string) => JSON.parse(host.files.read(file)) as unknown,
-});
-replaceExports('rootfs/build-images', {
-  async buildImages(build: ImageBuild) {
-    host.record(`buildImages ${describeBuild(build)}`);
-    return 'built-layout';
-  },
-  unpackImages: async (cache: string, layout: string) => host.record(`unpackImages from ${layout} into ${cache}`),
 });
 replaceExports('cluster/drivers/docker/image-recipe', {
   buildNodeImage: (build: ImageBuild, use: (archive: string) => Promise<void>) => use(describeBuild(build)),
@@ -119,13 +112,13 @@ function untested(command: string, flags: CommandRow['flags']): readonly string[
 
 test('the transcripts run each command with each of its flags', async () => {
   const { commands } = await import('./commands.ts');
-  const { aliases, formerAliases, syntax } = await import('./cluster-aliases.ts');
   const { globalFlags, kindCommands } = await import('./kind/commands.ts');
   const ownFlags = ({ flags }: CommandRow): CommandRow['flags'] => flags.filter((flag) => !globalFlags.includes(flag));
+  // The flags of demo are those of create.
   expect([
-    ...Object.entries(commands).flatMap(([name, { flags }]) => untested(`coxswain ${name}`, flags)),
-    ...Object.keys({ ...aliases, ...formerAliases }).flatMap((name) => untested(`coxswain cluster ${name}`, [])),
-    ...untested('coxswain cluster', syntax.flags),
+    ...Object.entries(commands).flatMap(([name, { flags }]) =>
+      untested(`coxswain ${name}`, name === 'demo' ? [] : flags),
+    ),
     ...Object.entries(kindCommands).flatMap(([name, command]) => untested(`kind ${name}`, ownFlags(command))),
     ...untested('kind', globalFlags),
   ]).toEqual([]);

@@ -1,11 +1,12 @@
 import { driverNames } from '../../pkg/cluster-model/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
-import { name, output, selection } from './shared-flags.ts';
+import { name, output, selection, stateDirectory } from './shared-flags.ts';
 import { envShells } from './docker-variables.ts';
 import { imageBuildCommand } from './image-build.ts';
 import { closeLoopbackPort } from './loopback-flags.ts';
 import { settingFlags } from './spec-of-flags.ts';
+import { presetNames } from '../../pkg/cluster-model/settings/profiles.ts';
 
 const kubeconfig: FlagRow = {
   name: 'kubeconfig',
@@ -20,7 +21,7 @@ const recoverEtcd: FlagRow = {
 };
 
 /** The flags that describe a new cluster. */
-export const requestFlags: readonly FlagRow[] = [
+const requestFlags: readonly FlagRow[] = [
   {
     name: 'config',
     short: 'f',
@@ -30,6 +31,20 @@ export const requestFlags: readonly FlagRow[] = [
   },
   { name: 'from', value: 'FILE', completes: 'file', description: 'Restore a snapshot from "coxswain save".' },
   ...settingFlags('new'),
+  {
+    name: 'preset',
+    value: 'NAME',
+    completes: presetNames,
+    description: 'With "tutorial", prefer API port 6443, three etcd members, and nodes in 192.168.1.0/24.',
+  },
+  { name: 'has-images', hidden: true, description: 'Use the images in the state directory without rebuilding them.' },
+];
+
+const newClusterFlags: readonly FlagRow[] = [
+  { ...name, description: 'Set the cluster name; equivalent to the NAME argument.' },
+  { ...stateDirectory, description: "Keep the cluster's files in this directory. It gets no name and no context." },
+  ...requestFlags,
+  kubeconfig,
 ];
 
 const forceDeletion = {
@@ -48,20 +63,27 @@ export const commands = {
   create: {
     group: clusters,
     summary: 'Create a cluster and select its context',
-    details: 'The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs and proxy variables.',
+    details:
+      'NAME defaults to "default". The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs and proxy variables.',
     usage: '[NAME]',
     argumentsMax: 1,
     flags: [
-      { ...name, description: 'Set the cluster name; equivalent to the NAME argument.' },
-      ...requestFlags,
-      kubeconfig,
+      ...newClusterFlags,
       retain,
+      { name: 'reuse', description: 'Start the cluster if it exists, and resume an unfinished creation.' },
       {
         name: 'exit-with-parent',
         description: 'Create a temporary cluster, without a context, and delete it when the standard input closes.',
       },
       { ...output('json'), description: 'With --exit-with-parent, print the name and the kubeconfig as json.' },
     ],
+  },
+  demo: {
+    group: clusters,
+    summary: 'Create or start a cluster, deploy nginx, and request it through a Service',
+    details: 'If this host cannot run nodes, the demo says why and simulates the containers.',
+    ...byName,
+    flags: newClusterFlags,
   },
   list: { group: clusters, summary: 'List your clusters', argumentsMax: 0, flags: [output('json', 'name')] },
   status: {
@@ -89,12 +111,13 @@ export const commands = {
   delete: {
     group: clusters,
     summary: 'Delete clusters, their data and their contexts',
-    details: 'Deleting a cluster that does not exist is not an error.',
+    details: 'NAME defaults to "default". Deleting a cluster that does not exist is not an error.',
     usage: '[NAME...]',
     completes: 'cluster',
     flags: [
       ...selection,
-      { name: 'all', description: 'Delete all your clusters.' },
+      { name: 'all', description: 'Delete all your named clusters.' },
+      { name: 'purge', description: 'Remove the images in a state directory too, as for a named cluster.' },
       forceDeletion,
       { ...kubeconfig, description: 'Remove the context from this file too.' },
     ],
@@ -172,6 +195,7 @@ export const commands = {
     flags: [
       name,
       { name: 'internal', description: 'Use the address that works from the pods of your other clusters.' },
+      stateDirectory,
       { name: 'merge', description: 'Add the context to your kubeconfig and select it.' },
       kubeconfig,
     ],
@@ -330,6 +354,15 @@ export const commands = {
       'Existing clusters keep working. The next new cluster downloads and builds its images again. Docker images are kept.',
     argumentsMax: 0,
     flags: [{ name: 'all', description: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
+  },
+  'node-image': {
+    group: installation,
+    summary: 'Write the node image to an archive for "docker load"',
+    argumentsMax: 0,
+    flags: [
+      { ...stateDirectory, description: 'Build in this directory. Default: .coxswain.' },
+      ...settingFlags('new', (row) => row.name === 'caFiles'),
+    ],
   },
   help: {
     group: installation,

@@ -2,26 +2,26 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { aborted } from '../../pkg/base/signals.ts';
-import { chooseDriver } from '../../pkg/cluster/drivers/drivers.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
-import { withMountedDirectories } from '../../pkg/host/host-paths.ts';
-import { NamedClusters } from '../../pkg/cluster/clusters.ts';
-import { createTemporaryCluster, temporaryClusterName } from '../../pkg/cluster/temporary/temporary-cluster.ts';
 import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { onInterruption } from './interruption.ts';
-import { readRequest, rejectReserved } from './lifecycle.ts';
-import { namedReports, reportDriver, reportPrivilegedPorts } from './reports.ts';
-import { givenName } from './select-cluster.ts';
 import { Session } from './session.ts';
+import { Clusters } from '../../pkg/cluster/clusters.ts';
+import { createCluster } from '../../pkg/cluster/create.ts';
+import { temporaryClusterName } from '../../pkg/cluster/temporary/temporary-name.ts';
+import { frontEndOf, readRequest } from './create.ts';
+import { reportPrivilegedPorts, reportReady } from './reports.ts';
+import { givenCluster } from './select-cluster.ts';
 
 function rejectConflicts(line: CommandLine): void {
   if (line.text('config') === '-') {
     throw new OptionError('--config: must be a file, because --exit-with-parent needs the standard input');
   }
-  if (line.boolean('retain') === true) {
-    throw new OptionError('--retain: cannot be combined with --exit-with-parent, which always deletes the cluster');
+  for (const flag of ['retain', 'reuse']) {
+    if (line.boolean(flag) !== true) continue;
+    throw new OptionError(`--${flag}: cannot be combined with --exit-with-parent, which always deletes the cluster`);
   }
 }
 
@@ -57,30 +57,25 @@ export async function createTemporary(line: CommandLine): Promise<void> {
   rejectConflicts(line);
   const isJson = outputFormat(line, ['json']) === 'json';
   // The parent reads the standard output.
-  const session = new Session(namedReports, 'stderr');
-  const request = await readRequest(line, session);
-  const { spec, from, fallback, kubeconfig } = request;
+  const session = new Session('stderr');
   // Parallel test files share their config file and their environment, so the name comes from neither.
-  const name = givenName(line, line.args[0]) ?? temporaryClusterName();
-  rejectReserved(name);
-  const stateDirectory = new NamedClusters(session.host()).directoryOf(name);
-  const choice = await chooseDriver({ ...spec, from }, stateDirectory);
-  session.selector = { name };
-  session.print(`Creating the cluster "${name}"`);
-  reportDriver(session, choice, spec);
+  const request = readRequest(line, session, () => givenCluster(line, line.args[0]) ?? temporaryClusterName());
+  const location = session.clusters().locate(request.cluster);
+  const { stateDirectory, name = stateDirectory } = location;
+  session.select(location);
 
   const keepCluster = async (signal: AbortSignal): Promise<void> => {
-    const host = { ...session.host(), signal };
-    const cluster = await withMountedDirectories(request, stateDirectory, () =>
-      createTemporaryCluster(host, stateDirectory, { ...spec, driver: choice.driver }, { from, fallback, kubeconfig }),
-    ).catch((err: unknown) => {
-      throw signal.aborted ? endedEarlyError() : err;
-    });
-    session.reports.running(session, cluster, name);
+    const clusters = new Clusters({ ...session.host(), signal });
+    const cluster = await createCluster(clusters, { ...request, temporary: true }, frontEndOf(session)).catch(
+      (err: unknown) => {
+        throw signal.aborted && !(err instanceof OptionError) ? endedEarlyError() : err;
+      },
+    );
+    reportReady(session, location, cluster);
     await reportPrivilegedPorts(cluster);
     process.stdout.write(`${readyLine(name, kubeconfigOf(stateDirectory), isJson)}\n`);
     await aborted(signal);
-    await cluster.remove();
+    await cluster.remove?.();
   };
   await session.reporting(() => withParentSignal(keepCluster));
 }

@@ -35,7 +35,7 @@ export function usageLine(name: string, { usage, flags }: CommandRow): string {
   );
 }
 
-export function flagsHelp(command: CommandRow): string {
+function flagsHelp(command: CommandRow): string {
   const syntax = (flag: FlagRow): string => `${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`;
   return twoColumns(visibleFlags(command).map((flag) => [syntax(flag), flagDescription(flag)]));
 }
@@ -46,15 +46,8 @@ export function commandHelp(name: string, command: CommandRow): string {
   return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags === '' ? '' : `\nFlags:\n${flags}`}`;
 }
 
-/** How a command without a NAME selects its cluster. The first rule that applies wins. */
-export const nameRules = [
-  'It uses $COXSWAIN_CLUSTER, if that is set.',
-  'The commands create, delete and reset use the cluster "default".',
-  'If you have no named cluster, it uses the one in .coxswain.',
-  'It uses the cluster of the current context, except for checkpoint and rollback.',
-  'It uses your only cluster.',
-  'It uses the cluster "default".',
-];
+export const selectionRule =
+  'A command takes the cluster that you name, or else that of the current context, or else your only one. A command that loses data never chooses among several, and never against the current context.';
 
 export function overview(): string {
   const rows: readonly (readonly [string, CommandRow])[] = Object.entries(commands);
@@ -67,7 +60,7 @@ export function overview(): string {
     ...groups,
     `Tools:\n${twoColumns(Object.entries(tools), 14)}`,
     `Components:\n  ${wrapped(Object.keys(components).join(', '), 2)}\n`,
-    `Without a NAME, a command follows the first rule that applies:\n${twoColumns(nameRules.map((rule, index) => [`${index + 1}.`, rule]))}`,
+    `${wrapped(`NAME can also be the path of a state directory. ${selectionRule}`, 0)}\n`,
     'Run "coxswain COMMAND --help" for the flags of a command.\n',
   ].join('\n');
 }

@@ -5,23 +5,22 @@ import { existsSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { aboutCluster, advice, coxswain } from '../../pkg/base/advice.ts';
+import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/host/built-in-kubectl.ts';
 import { provideConnectionFile } from '../../pkg/host/connection.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
-import { nearestStateDirectory } from '../../pkg/cluster/home-directories.ts';
-import { hasCluster } from '../../pkg/cluster-model/state/cluster-record.ts';
-import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { ClusterNode } from '../../pkg/cluster-model/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import type { CommandLine } from './command-line.ts';
-import { selectCluster } from './select-cluster.ts';
-import type { Action, Session } from './session.ts';
+import { selectCluster, givenCluster, namesCluster } from './select-cluster.ts';
+import { type Action, type Session, shortPath } from './session.ts';
 import { kindNameOf } from '../../pkg/cluster-model/contracts/topology.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
+import { contextNames } from '../../pkg/cluster/contexts/cluster-context.ts';
+import { isPath } from '../../pkg/cluster/directories.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');
@@ -34,26 +33,27 @@ function table(rows: readonly (readonly string[])[]): string {
   return rows.map((row) => `${row.map(padded).join('   ').trimEnd()}\n`).join('');
 }
 
+/** A directory is written so that commands do not take it for a name. */
+function listedName(name: string): string {
+  if (!isPath(name)) return name;
+  const directory = shortPath(name);
+  return path.isAbsolute(directory) ? directory : `.${path.sep}${directory}`;
+}
+
 export async function list(line: CommandLine, session: Session): Promise<void> {
   const format = outputFormat(line, ['json', 'name']);
-  const clusters = new NamedClusters(session.host());
+  const clusters = session.clusters();
   if (format === 'name') return clusters.names().forEach((name) => session.write(`${name}\n`));
   const summaries = await clusters.list();
   const withText = summaries.map(({ error, ...summary }) => ({ ...summary, error: error && session.format(error) }));
   if (format === 'json') return session.write(`${JSON.stringify(withText, undefined, 2)}\n`);
-  const directory = nearestStateDirectory();
-  if (directory !== undefined && hasCluster(directory)) {
-    const command = aboutCluster({ stateDirectory: directory }, coxswain('status'));
-    process.stderr.write(
-      session.format(advice`There is an unnamed cluster in ${directory}. Run ${command} to see it.\n`),
-    );
-  } else if (summaries.length === 0) {
+  if (summaries.length === 0) {
     process.stderr.write(session.format(advice`No clusters found. Run ${coxswain('create')} to create one.\n`));
   }
   if (summaries.length === 0) return;
   const rows = summaries.map(
     ({ name, status, nodes, nodesUp, kubernetesVersion = '-', upgradingTo, driver = '-', server = '-' }) => [
-      ...[name, status, nodes === undefined ? '-' : `${nodesUp}/${nodes}`, driver, server],
+      ...[listedName(name), status, nodes === undefined ? '-' : `${nodesUp}/${nodes}`, driver, server],
       upgradingTo === undefined ? kubernetesVersion : `${kubernetesVersion} -> ${upgradingTo}`,
     ],
   );
@@ -62,12 +62,14 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
-  const { name = '', clusters } = selectCluster(line, session, line.args[0], { needsName: true, isQuiet: true });
+  const selected = selectCluster(line, session, line.args[0], { isQuiet: true });
+  const { stateDirectory, clusters } = selected;
   const file = line.text('kubeconfig');
-  const server = line.boolean('internal') === true ? clusters.get(name).internalServer : undefined;
-  if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name, server));
-  const files = await clusters.mergeKubeconfig(name, file && hostPathOf(file, process.cwd()), server);
-  session.print(`The current context of ${files.join(' and ')} is ${clusters.entryNames(name).context}.`);
+  const server = line.boolean('internal') === true ? selected.cluster.internalServer : undefined;
+  if (line.boolean('merge') !== true && file === undefined)
+    return session.write(clusters.kubeconfig(stateDirectory, server));
+  const files = await clusters.mergeKubeconfig(stateDirectory, file && hostPathOf(file, process.cwd()), server);
+  session.print(`The current context of ${files.join(' and ')} is ${contextNames(selected).context}.`);
 }
 
 /** As for "docker exec", the name of a node of a kind cluster selects that cluster. */
@@ -89,13 +91,6 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
   else throw new OptionError('this driver has no interactive shell; specify a command');
 }
 
-/** Unlike `shell`, it never reads the standard input. */
-export async function execOnNode(line: CommandLine, session: Session): Promise<void> {
-  const [name = 'm-k8s', ...command] = line.args;
-  const node = runningNode(await selectCluster(line, session).cluster.status(), name);
-  await runWithoutInput(node, command.length === 0 ? ['true'] : command, session);
-}
-
 async function runWithoutInput(node: ClusterNode, command: readonly string[], session: Session): Promise<void> {
   const { code, stdout, stderr } = await node.exec(command);
   session.write(stdout);
@@ -105,7 +100,7 @@ async function runWithoutInput(node: ClusterNode, command: readonly string[], se
 
 export async function logs(line: CommandLine, session: Session): Promise<void> {
   const [first, second] = line.args;
-  const isName = second !== undefined || new NamedClusters(session.host()).names().includes(first ?? '');
+  const isName = second !== undefined || (first !== undefined && namesCluster(session.clusters(), first));
   const [name, target] = isName ? [first, second] : [undefined, first];
   const { cluster, host } = selectCluster(line, session, name);
   const { stateDirectory } = cluster;
@@ -147,10 +142,14 @@ export async function dashboard(line: CommandLine, session: Session): Promise<vo
   const host = session.host();
   const isRecording =
     argument !== undefined &&
-    !new NamedClusters(host).names().includes(argument) &&
+    !namesCluster(session.clusters(), argument) &&
     (argument.includes(path.sep) || (existsSync(argument) && statSync(argument).isFile()));
+  const hasConnection = (line.text('kubeconfig') ?? line.text('context')) !== undefined;
+  if ((isRecording || hasConnection) && givenCluster(line, isRecording ? undefined : argument) !== undefined) {
+    throw new OptionError('select either one of your clusters, or a kubeconfig or a recording');
+  }
   if (isRecording) flags.push(argument);
-  else if (line.text('kubeconfig') === undefined && line.text('context') === undefined) {
+  else if (!hasConnection) {
     const { cluster } = selectCluster(line, session, argument);
     const found = await cluster.status();
     runningNode(found);

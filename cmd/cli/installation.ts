@@ -5,17 +5,15 @@ import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { pruneCache } from '../../pkg/host/removal.ts';
 import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import { type HostCheck } from '../../pkg/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
-import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
-import { automaticDrivers, bestDriver, checkDriverAndLimits } from '../../pkg/cluster/drivers/drivers.ts';
+import { automaticDrivers, bestDriver, checkDriverAndLimits, driverTitle } from '../../pkg/cluster/drivers/drivers.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
@@ -52,13 +50,13 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
 
 export async function prune(line: CommandLine, session: Session): Promise<void> {
   const host = session.host();
-  const clusters = new NamedClusters(host);
+  const clusters = session.clusters();
   for (const name of await clusters.deleteAbandoned()) session.print(`Deleted the cluster "${name}".`);
   for (const name of clusters.names({ leftovers: true }))
     if (line.boolean('all') === true ? await clusters.delete(name) : await clusters.deleteIfIncomplete(name))
       session.print(`Deleted the cluster "${name}".`);
   for (const name of clusters.names()) {
-    if (await pruneBuildCache(clusters.get(name).stateDirectory)) {
+    if (await pruneBuildCache(clusters.open(name).stateDirectory)) {
       session.print(`Removed the build cache of the cluster "${name}".`);
     }
   }

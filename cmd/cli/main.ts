@@ -1,6 +1,5 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { hostnameOfNode } from '../../pkg/cluster-model/contracts/topology.ts';
-import { NamedClusters } from '../../pkg/cluster/clusters.ts';
 import { withSource, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
@@ -13,15 +12,16 @@ import { listImages, load, pruneImages, removeImages, tagImage } from './image-c
 import { dashboard, kubeconfig, list, logs, setLink, shell } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
 import { checkpoint, rollback } from './checkpoints.ts';
-import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
-import { environmentName } from './select-cluster.ts';
-import { namedReports } from './reports.ts';
+import { deleteClusters, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { Session, type Action } from './session.ts';
 import { report } from './report.ts';
 import { status, url } from './status.ts';
 import { tunnel } from './tunnel.ts';
 import { otherToolsHint } from './other-tools.ts';
 import { imageGroup, isCommand, splitCommand, type CommandName } from './command-names.ts';
+import { create, demo, fork } from './create.ts';
+import { writeNodeImage } from './node-image.ts';
+import { selectCluster } from '../../pkg/cluster/select.ts';
 
 function help({ args }: CommandLine, session: Session): void {
   if (args.length === 0) return session.write(overview());
@@ -39,6 +39,8 @@ const actions: Readonly<Record<CommandName, Action>> = {
   ...{ list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true), tunnel },
   ...{ doctor, version, prune, help },
+  demo,
+  'node-image': writeNodeImage,
   checkpoint,
   rollback,
   url,
@@ -54,9 +56,9 @@ const actions: Readonly<Record<CommandName, Action>> = {
 };
 
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {
-  const clusters = new NamedClusters(session.host());
-  const nodes = async (name = environmentName() ?? clusters.impliedName()): Promise<readonly string[]> =>
-    (await clusters.get(name).status()).nodes.map(hostnameOfNode);
+  const clusters = session.clusters();
+  const nodes = async (cluster: string | undefined): Promise<readonly string[]> =>
+    (await clusters.open(selectCluster(clusters, { cluster }).stateDirectory).status()).nodes.map(hostnameOfNode);
   const found = await complete(words, { clusters: () => clusters.names(), nodes }).catch(() => []);
   for (const word of found) session.write(`${word}\n`);
 }
@@ -81,7 +83,7 @@ const isHelpFlag = (word: string | undefined): boolean => word === '--help' || w
 export async function main(argv: readonly string[]): Promise<void> {
   const { name: first, words } = splitCommand(argv);
   if (first === 'kind') return (await import('./kind/main.ts')).runKind(words);
-  const session = new Session(namedReports);
+  const session = new Session();
   if (first === '__complete') return printCompletions(words, session);
   if (first === imageGroup && isHelpFlag(words[0])) return session.write(imageHelp());
   const flagCommand = isHelpFlag(first) ? 'help' : first;

@@ -7,10 +7,9 @@ import { components, tools } from '../coxswain/subcommands.ts';
 import { diagnoseFlags } from '../diagnose/help.ts';
 import { envtestAssetsOptions } from '../envtest-assets/options.ts';
 import { playgroundOptions } from '../playground/options.ts';
-import { aliases } from './cluster-aliases.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
-import { flagDescription, flagSyntax, nameRules, visibleFlags, wrapped } from './help.ts';
+import { flagDescription, flagSyntax, selectionRule, visibleFlags, wrapped } from './help.ts';
 import { kindCommands } from './kind/commands.ts';
 
 /** Formats quoted commands as code. */
@@ -71,15 +70,13 @@ export function cliReference(): string {
     ),
     '## Cluster commands',
     paragraph(
-      'Select a cluster with NAME, "--name" or "--state-dir". Otherwise, a command follows the first rule that applies:',
+      `${selectionRule} To [name a cluster](../clusters.md#select-a-cluster), use NAME, "--name", "--state-dir" or "COXSWAIN_CLUSTER".`,
     ),
-    nameRules.map((rule, index) => `${index + 1}. ${wrapped(markdown(rule), 3, 120)}`).join('\n'),
     commandTable(commands, ['name', 'state-dir']),
     '## coxswain create',
     table(['Flag', 'Description'], createFlags),
     '## Tools',
     toolTable(),
-    paragraph(`The Make targets call "coxswain cluster", which has the commands ${codeList(Object.keys(aliases))}.`),
     '## coxswain kind',
     paragraph('Select a cluster with "--name" or "KIND_CLUSTER_NAME". See also [Migrating](../migrating.md).'),
     commandTable(kindCommands, ['name', 'quiet', 'verbosity']),

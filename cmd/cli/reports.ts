@@ -1,41 +1,34 @@
-import { chownSync } from 'node:fs';
+import { chownSync, existsSync } from 'node:fs';
 import { advice, coxswain } from '../../pkg/base/advice.ts';
-import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster-model/settings/cluster-spec.ts';
 import { privilegedPortsFix } from '../../pkg/cluster/host-ports.ts';
 import type { RunningCluster } from '../../pkg/cluster/cluster.ts';
 import { invokingUser } from '../../pkg/host/host-user.ts';
 import { protectStateDirectory } from '../../pkg/host/private-state.ts';
 import { mountOwnersNotice } from '../../pkg/cluster/operations/mount-owners.ts';
-import { notices } from '../../pkg/cluster/operations/print-status.ts';
-import type { Reports, Session } from './session.ts';
-import { driverTraits } from '../../pkg/cluster-model/contracts/driver-features.ts';
-import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
+import { notices, dashboardLine } from '../../pkg/cluster/operations/print-status.ts';
+import type { Session } from './session.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { hostWarnings, type DriverChoice } from '../../pkg/cluster/drivers/drivers.ts';
 import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
+import type { CreatedCluster, CreateRequest } from '../../pkg/cluster/create.ts';
+import type { ClusterLocation } from '../../pkg/cluster/directories.ts';
+import { contextNames } from '../../pkg/cluster/contexts/cluster-context.ts';
+import { setVariable } from '../../pkg/base/shell/set-variable.ts';
+import { WorkloadsNotReadyError } from '../../pkg/cluster/readiness/wait-for-pods.ts';
+import { tunnelWarning, updateTunnel } from '../../pkg/host-network/tunnel/tunnel.ts';
 
-export function driverTitle(driver: DriverChoice['driver']): string {
-  const { nodeKind, isSelfContained } = driverTraits[driver];
-  return `${driver} (${nodeKind}${isSelfContained && process.getuid?.() !== 0 ? ', rootless' : ''})`;
-}
+type StartedCluster = RunningCluster & Partial<Pick<CreatedCluster, 'choice'>>;
 
-/** The commands whose checks of the host have already said what the nodes lack. */
-const warnedOfNodes = new WeakSet<Session>();
-
-export function reportDriver(session: Session, choice: DriverChoice, request: ClusterSpec): void {
-  const { driver, checks, skipped } = choice;
-  for (const reason of skipped) session.print(`Skipping driver ${reason}`);
-  session.print(`Using driver ${driverTitle(driver)}`);
-  if (request.driver === undefined) ignoredSettings({ ...request, driver }).forEach(session.warn);
-  hostWarnings(choice).forEach(session.warn);
-  const warnings = checks.filter(({ status }) => status === 'warning');
-  if (warnings.some(({ name }) => name === 'cgroups' || name === 'subordinate IDs')) warnedOfNodes.add(session);
+/** Whether the checks of the host have already said what the nodes lack. */
+function hasWarnedOfNodes({ choice }: StartedCluster): boolean {
+  const warnings = choice?.checks.filter(({ status }) => status === 'warning') ?? [];
+  return warnings.some(({ name }) => name === 'cgroups' || name === 'subordinate IDs');
 }
 
 /** Prints the limitations and the registry address of a cluster that has started. */
-function reportNotices(session: Session, { nodes, spec, notice }: RunningCluster): void {
-  if (!warnedOfNodes.has(session)) session.write(notices(nodes));
+function reportNotices(session: Session, cluster: StartedCluster): void {
+  const { nodes, spec, notice } = cluster;
+  if (!hasWarnedOfNodes(cluster)) session.write(notices(nodes));
   if (notice !== undefined) session.warn(notice);
   const owners = mountOwnersNotice(spec);
   if (owners !== undefined) session.print(owners);
@@ -59,38 +52,51 @@ export function giveToUser(file: string): void {
   if (ids !== undefined) chownSync(file, ids.uid, ids.gid);
 }
 
-/** Under sudo, lets the invoking user read the kubeconfig of a state directory. */
-export function giveKubeconfigToUser(stateDirectory: string): void {
+/** Under sudo, lets the invoking user read the kubeconfig of a cluster that has no context. */
+function giveKubeconfigToUser({ name, stateDirectory }: ClusterLocation): void {
+  if (name !== undefined || !existsSync(kubeconfigOf(stateDirectory))) return;
   giveToUser(kubeconfigOf(stateDirectory));
   protectStateDirectory(stateDirectory);
 }
 
-export const namedReports: Reports = {
-  running(session, cluster, name) {
-    reportNotices(session, cluster);
-    const seconds = session.host().progress.totalSeconds.toFixed(1);
-    session.print(`The cluster${name === undefined ? '' : ` "${name}"`} is ready (${seconds} s).`);
-  },
-  upgraded: (seconds, version) =>
-    version === undefined
-      ? `Upgraded the cluster (${seconds} s).`
-      : `The cluster runs Kubernetes ${version} (${seconds} s).`,
-  restoreCommand: (file) => `coxswain create NAME --from ${shellArgument(file)}`,
-};
+export function reportReady(session: Session, { name }: ClusterLocation, cluster: StartedCluster): void {
+  reportNotices(session, cluster);
+  const seconds = session.host().progress.totalSeconds.toFixed(1);
+  session.print(`The cluster${name === undefined ? '' : ` "${name}"`} is ready (${seconds} s).`);
+}
 
-/** Scripts parse these lines, so do not reword them. */
-export const directoryReports: Reports = {
-  running(session, cluster) {
-    const { progress, bundle } = session.host();
-    const kubeconfig = kubeconfigOf(cluster.stateDirectory);
-    giveKubeconfigToUser(cluster.stateDirectory);
-    reportNotices(session, cluster);
-    const builtIn = builtInCommand(bundle, ['kubectl']).map(shellArgument).join(' ');
-    const kubectl = findExecutable('kubectl') === undefined ? builtIn : 'kubectl';
-    session.print(
-      `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; ${kubectl} get pods -A`,
-    );
-  },
-  upgraded: (seconds) => `upgraded in ${seconds} s`,
-  restoreCommand: (file) => `coxswain cluster up --from ${shellArgument(file)}`,
-};
+function kubectlCommand(session: Session): string {
+  if ((findExecutable('kubectl') ?? findExecutable('kubectl.exe')) !== undefined) return 'kubectl';
+  return [...(session.program ?? ['coxswain']), 'kubectl'].map(shellArgument).join(' ');
+}
+
+/** Says how to reach a new cluster. */
+export function reportAccess(session: Session, location: ClusterLocation, { kubeconfig }: CreateRequest): void {
+  const kubectl = kubectlCommand(session);
+  if (location.name === undefined && typeof kubeconfig !== 'string') {
+    const variable = setVariable('KUBECONFIG', kubeconfigOf(location.stateDirectory));
+    return session.print(`Try: ${variable}; ${kubectl} get nodes`);
+  }
+  const flag = typeof kubeconfig === 'string' ? ` --kubeconfig=${shellArgument(kubeconfig)}` : '';
+  session.print(`The current context is ${contextNames(location).context}. Try: ${kubectl}${flag} get nodes`);
+}
+
+/** Starts a cluster with `start`, which Ctrl+C interrupts, and reports it. */
+export async function starting<Started extends StartedCluster>(
+  session: Session,
+  location: ClusterLocation,
+  start: () => Promise<Started>,
+  reportMore?: (cluster: Started) => Promise<void>,
+): Promise<void> {
+  const cluster = await session.interruptibly(start).catch((err: unknown) => {
+    if (err instanceof WorkloadsNotReadyError) giveKubeconfigToUser(location);
+    throw err;
+  });
+  giveKubeconfigToUser(location);
+  reportReady(session, location, cluster);
+  const tunnelProblem = tunnelWarning(await updateTunnel(cluster.stateDirectory));
+  if (tunnelProblem !== undefined) session.warn(tunnelProblem);
+  await reportMore?.(cluster);
+  session.print(dashboardLine(cluster.dashboardUrl, session.isPrivate));
+  await reportPrivilegedPorts(cluster);
+}

@@ -1,51 +1,40 @@
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { type Advice, type ClusterSelector, formatAdvice } from '../../pkg/base/advice.ts';
-import { defaultName } from '../../pkg/cluster/clusters.ts';
-import { clustersDirectory, protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
+import { protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
-import type { LocalCluster, RunningCluster } from '../../pkg/cluster/cluster.ts';
-import type { ClusterConfig } from '../../pkg/cluster-model/settings/cluster-spec.ts';
 import { reportingClusterErrors } from './cluster-errors.ts';
 import type { CommandLine } from './command-line.ts';
 import { interruptibly, onInterruption } from './interruption.ts';
 import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
 import { openBackend } from '../../pkg/cluster/drivers/drivers.ts';
-
-export interface Installation {
-  readonly bundle?: string | undefined;
-  readonly deployDirectory?: string | undefined;
-}
-
-/** The lines whose wording differs between the CLI and `coxswain cluster`. */
-export interface Reports {
-  running(session: Session, cluster: RunningCluster, name: string | undefined): void;
-  upgraded(seconds: string, version: string | undefined): string;
-  restoreCommand(file: string): string;
-}
+import { Clusters } from '../../pkg/cluster/clusters.ts';
+import { defaultName, type ClusterLocation, ClusterDirectories } from '../../pkg/cluster/directories.ts';
+import { selectCluster } from '../../pkg/cluster/select.ts';
+import { attempt } from '../../pkg/base/errors.ts';
 
 export type Action = (line: CommandLine, session: Session) => Promise<void> | void;
+
+/** Returns the relative path of what is below the working directory. */
+export function shortPath(file: string): string {
+  const relative = path.relative('.', file);
+  return relative === '' || relative.startsWith('..') ? file : relative;
+}
 
 /** The output of one command. Suggested commands in it select the same cluster. */
 export class Session {
   selector: ClusterSelector | undefined;
-  /** Replaces the running installation. */
-  installation: Installation = {};
-  /** The cluster and the settings that `coxswain cluster` has selected. */
-  directory: { readonly cluster: LocalCluster; readonly request: ClusterConfig } | undefined;
   /** Keeps messages out of an output that programs read. */
   printsToStandardError = false;
-  readonly reports: Reports;
   readonly #interruption = new AbortController();
   readonly #progress: Progress;
   readonly #output: NodeJS.WriteStream | undefined;
 
-  constructor(reports: Reports, output: 'stdout' | 'stderr' | 'none' = 'stdout') {
-    this.reports = reports;
+  constructor(output: 'stdout' | 'stderr' | 'none' = 'stdout') {
     this.#output = output === 'none' ? undefined : process[output];
     this.#progress = new Progress(this.write, () => performance.now(), this.#output?.isTTY === true);
   }
@@ -70,44 +59,36 @@ export class Session {
   };
 
   get #bundle(): string {
-    return path.resolve(this.installation.bundle ?? realpathSync(process.argv[1] ?? ''));
+    return realpathSync(process.argv[1] ?? '');
   }
 
   /** Make runs the cluster of a clone without the `coxswain` command, so the reader may not have installed it. */
-  get #program(): readonly string[] | undefined {
+  get program(): readonly string[] | undefined {
     const { selector } = this;
     const directory = selector !== undefined && 'stateDirectory' in selector ? selector.stateDirectory : '';
     if (path.basename(directory) !== defaultStateDirectory || findExecutable('coxswain') !== undefined)
       return undefined;
     const [, script = ''] = builtInCommand(this.#bundle, []);
-    const relative = path.relative('.', script);
-    return ['node', relative.startsWith('..') ? script : relative];
+    return ['node', shortPath(script)];
   }
 
-  /** Commands need no flag for "default" if it is the only cluster. */
+  /** Commands need no flag for "default" if even one that loses data would take it. */
   get #cluster(): ClusterSelector | undefined {
     const { selector } = this;
     if (selector === undefined || !('name' in selector) || selector.name !== defaultName) return selector;
-    const directory = clustersDirectory(process.env);
-    const names = [
-      ...(existsSync(directory) ? readdirSync(directory) : []),
-      process.env['COXSWAIN_CLUSTER'] || defaultName,
-    ];
-    return names.every((name) => name === defaultName) ? undefined : selector;
+    const implied = attempt(() => selectCluster(new ClusterDirectories(process.env), { losesData: true }));
+    return implied?.name === defaultName ? undefined : selector;
   }
 
   readonly format = (text: Advice): string =>
-    typeof text === 'string' ? text : formatAdvice(text, { cluster: this.#cluster, program: this.#program });
+    typeof text === 'string' ? text : formatAdvice(text, { cluster: this.#cluster, program: this.program });
 
   host(): ClusterHost {
-    const { installation } = this;
     // Files in images and on nodes must be readable by non-root users. Secrets are written with an explicit mode.
     process.umask(0o022);
     protectHomeDirectories(process.env);
     const bundle = this.#bundle;
-    const deployDirectory = path.resolve(
-      installation.deployDirectory ?? path.join(path.dirname(bundle), '..', 'deploy'),
-    );
+    const deployDirectory = path.join(path.dirname(bundle), '..', 'deploy');
     if (!existsSync(path.join(deployDirectory, 'images')))
       throw new ClusterError(
         'missing-program',
@@ -124,6 +105,15 @@ export class Session {
       onInterrupt: onInterruption,
       signal: this.#interruption.signal,
     };
+  }
+
+  clusters(): Clusters {
+    return new Clusters(this.host());
+  }
+
+  /** Makes suggested commands select this cluster. */
+  select({ name, stateDirectory }: ClusterLocation): void {
+    this.selector = name === undefined ? { stateDirectory: shortPath(stateDirectory) } : { name };
   }
 
   /** Lets Ctrl+C abort the signal of `host()` while `work` runs. */

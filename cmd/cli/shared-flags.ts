@@ -9,15 +9,16 @@ export const name: FlagRow = {
   description: 'Select the cluster.',
 };
 
-/** --state-dir selects an unnamed cluster, as created by the Makefile and "coxswain cluster". */
+export const stateDirectory: FlagRow = {
+  name: 'state-dir',
+  value: 'DIR',
+  completes: 'file',
+  description: 'Select the cluster in a state directory, such as .coxswain.',
+};
+
 export const selection: readonly FlagRow[] = [
   name,
-  {
-    name: 'state-dir',
-    value: 'DIR',
-    completes: 'file',
-    description: 'Select the cluster in a state directory, such as .coxswain.',
-  },
+  stateDirectory,
   {
     name: 'driver',
     value: 'NAME',

@@ -4,7 +4,7 @@ import {
   type ClusterSpec,
   type SettingRow,
 } from '../../pkg/cluster-model/settings/cluster-spec.ts';
-import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { withSource, hostPathOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { CommandLine, FlagRow } from './command-line.ts';
 
 function defaultSentence({ default: value }: SettingRow): string {
@@ -30,4 +30,10 @@ export function specOfFlags(line: CommandLine, directory: string, file: ClusterS
     const texts = flag === false ? undefined : line.all(flag);
     return texts === undefined ? file[name] : withSource(label, () => type.fromFlag(texts, directory, file[name]));
   });
+}
+
+/** Returns the absolute path that a flag names. */
+export function pathFlag(line: CommandLine, flag: string): string | undefined {
+  const text = line.text(flag);
+  return text === undefined ? undefined : hostPathOf(text, process.cwd());
 }

@@ -12,24 +12,26 @@ import { exitCodeOf } from '../../pkg/host/run-command.ts';
 import { isRoot } from '../../pkg/host/user-namespace.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { sudoUser } from '../../pkg/cluster/home-directories.ts';
-import { NamedClusters } from '../../pkg/cluster/clusters.ts';
+import { Clusters } from '../../pkg/cluster/clusters.ts';
 import { sandboxFiles, sandboxOf } from '../../pkg/cluster-model/state/layout.ts';
 import { planTunnel } from '../../pkg/host-network/tunnel/tunnel-plan.ts';
 import { checkTunnel, startTunnel, stopTunnel, updateTunnel } from '../../pkg/host-network/tunnel/tunnel.ts';
 import type { CommandLine } from './command-line.ts';
-import { environmentName, givenName, selectCluster } from './select-cluster.ts';
+import { givenCluster, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
+import { environmentCluster, selectCluster as select } from '../../pkg/cluster/select.ts';
+import { isPath } from '../../pkg/cluster/directories.ts';
 
 /** `sudo coxswain tunnel` means a cluster of the user who ran it, unless root has one of its own. */
 function clusterOfSudoUser(line: CommandLine, session: Session): LocalCluster | undefined {
   const user = sudoUser(process.env);
-  if (user === undefined || line.text('state-dir') !== undefined) return undefined;
-  const host = session.host();
-  const name = givenName(line, line.args[0]) ?? environmentName();
-  const ofRoot = new NamedClusters(host).names();
-  if (name === undefined ? ofRoot.length > 0 : ofRoot.includes(name)) return undefined;
-  const clusters = new NamedClusters({ ...host, env: { HOME: user.home } });
-  return clusters.names().length === 0 ? undefined : clusters.get(name ?? clusters.impliedName());
+  if (user === undefined) return undefined;
+  const ofRoot = session.clusters();
+  const cluster = givenCluster(line, line.args[0]) ?? environmentCluster(ofRoot);
+  const names = ofRoot.names();
+  if (cluster === undefined ? names.length > 0 : isPath(cluster) || names.includes(cluster)) return undefined;
+  const clusters = new Clusters({ ...ofRoot.host, env: { HOME: user.home } });
+  return clusters.names().length === 0 ? undefined : clusters.open(select(clusters, { cluster }).stateDirectory);
 }
 
 /** Runs this command again as root. sudo resets the variables and the PATH by which the user finds the cluster. */

@@ -46,13 +46,13 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   journalctl: () => import('../journalctl/main.ts'),
   page: () => import('../dashboard/main.ts'),
   play: () => import('../playground/main.ts'),
-  cluster: () => import('../cluster/main.ts'),
   internal: () => import('../internal/main.ts'),
   cli: () => import('../cli/main.ts'),
 };
 
 /** Commands of kind, k3d, minikube and the Makefile that have another name in Coxswain. */
 const otherNames: Readonly<Record<string, string>> = {
+  cluster: 'create',
   up: 'create',
   down: 'delete',
   get: 'list',

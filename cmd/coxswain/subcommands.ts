@@ -8,7 +8,6 @@ export const tools = {
   playground: 'Serve a simulated cluster that runs in your browser',
   'control-plane': 'Run a control plane, with optional simulated nodes, for tests',
   'envtest-assets': 'Provide the binaries for envtest, to test Go operators (KUBEBUILDER_ASSETS)',
-  cluster: 'Manage an unnamed cluster in ./.coxswain',
 } as const;
 
 /** The components and tools that run on nodes. */

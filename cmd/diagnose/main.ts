@@ -10,6 +10,7 @@ import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { withServerAddress } from '../what-if/connection-error.ts';
 import { failingSeverity, parseArguments } from './flags.ts';
 import { help } from './help.ts';
+import { withSelectedKubeconfig } from '../kubectl/selected-cluster.ts';
 
 const findingsCode = 1;
 const failureCode = 2;
@@ -44,11 +45,11 @@ async function run(flags: Flags, threshold: Severity): Promise<number> {
 }
 
 export async function main(argv: readonly string[]): Promise<void> {
-  const flags = parseArguments(argv);
-  if (flags.on('help')) {
+  if (argv.some((word) => word === '--help' || word === '-h')) {
     process.stdout.write(help);
     return;
   }
+  const flags = parseArguments(withSelectedKubeconfig(argv));
   process.exitCode = await run(flags, failingSeverity(flags)).catch((err: unknown) => {
     process.stderr.write(`${escapeControls(`diagnose: ${errorMessage(err).replace(/^error: /, '')}`)}\n`);
     return failureCode;

@@ -19,14 +19,14 @@ export async function main(argv: readonly string[]): Promise<void> {
     await serveWithControllers(argv.slice(1));
     return;
   }
-  if (argv[0] === 'choose-and-serve') {
-    const { serveChosenVersion } = await import('./serve.ts');
-    await serveChosenVersion(argv.slice(1));
+  if (argv[0] === 'check-and-serve') {
+    const { checkAndServe } = await import('./serve.ts');
+    await checkAndServe(argv.slice(1));
     return;
   }
-  if (argv[0] === 'choose-version') {
-    const { printVersionForFlags } = await import('./choose-version.ts');
-    printVersionForFlags(argv.slice(1));
+  if (argv[0] === 'check-flags') {
+    const { checkFlags } = await import('./check-flags.ts');
+    checkFlags(argv[1] ?? '', argv.slice(2));
     return;
   }
   const options = parseOptions(envtestAssetsOptions, argv);

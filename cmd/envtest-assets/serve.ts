@@ -7,7 +7,7 @@ import { parseOptions } from '../../pkg/base/options.ts';
 import { main as runApiServer } from '../kube-apiserver/main.ts';
 import { optionRows } from '../kube-apiserver/options.ts';
 import { main as runControllers } from '../kube-controller-manager/main.ts';
-import { versionForFlags } from './choose-version.ts';
+import { checkFlags } from './check-flags.ts';
 
 /**
  * Runs the API server with envtest's flags, and the controllers in the same process. The controllers authenticate with
@@ -39,12 +39,9 @@ export async function serveWithControllers([controllers = '', ...argv]: readonly
   ]);
 }
 
-/**
- * Runs `envtest-assets choose-and-serve DEFAULT CONTROLLERS FLAG...`. A batch file cannot capture the output of
- * `choose-version`, because cmd.exe would split the flags at their commas and equals signs.
- */
-export function serveChosenVersion([defaultVersion = '', controllers = '', ...args]: readonly string[]): Promise<void> {
-  const flags = [...emulatedVersionFlags(versionForFlags(defaultVersion, args)), ...args];
+/** Runs `envtest-assets check-and-serve DEFAULT CONTROLLERS FLAG...` for a batch file, which cannot search its flags. */
+export function checkAndServe([defaultVersion = '', controllers = '', ...args]: readonly string[]): Promise<void> {
+  const flags = [...emulatedVersionFlags(checkFlags(defaultVersion, args)), ...args];
   return controllers === '' ? runApiServer(flags) : serveWithControllers([controllers, ...flags]);
 }
 

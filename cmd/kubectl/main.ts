@@ -10,19 +10,25 @@ import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { processTerminal, type ProcessStreams } from '../../pkg/kubectl/host/process-terminal.ts';
 import { findPlugin, runPlugin } from '../../pkg/kubectl/host/plugins.ts';
-import { nearbyKubeconfig } from './nearby-kubeconfig.ts';
 import { allowsCredentialPlugin, readPreferences, withDefaultFlags } from './preferences.ts';
+import { selectKubeconfig } from './selected-cluster.ts';
+
+/** These work without a cluster, and `config` edits the user's own files. */
+function needsNoCluster(argv: readonly string[]): boolean {
+  const [command = 'help'] = attempt(() => splitConnectionFlags(argv).rest) ?? argv;
+  const isLocal = ['config', 'completion', 'help', 'kustomize', 'options', 'plugin'].includes(command);
+  const ownWords = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  return isLocal || ownWords.some((word) => /^(--help|-h|--client(=true)?|--local(=true)?)$/.test(word));
+}
 
 export async function main(argv: readonly string[]): Promise<void> {
   // All requests listen to one signal, and a drain evicts all pods concurrently. Node.js would warn of a leak.
   setMaxListeners(0);
   const stopping = new AbortController();
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
-  // The working directory may have been removed.
-  const workingDirectory = attempt(() => process.cwd()) ?? '/';
-  const kubeconfig = nearbyKubeconfig(argv, { env: process.env, home: homedir(), workingDirectory });
-  if (kubeconfig !== undefined) process.env['KUBECONFIG'] = kubeconfig;
-  process.exitCode = await runInProcess(argv, process, stopping.signal);
+  const selected = needsNoCluster(argv) ? undefined : selectKubeconfig(argv);
+  if (selected?.kubeconfig !== undefined) process.env['KUBECONFIG'] = selected.kubeconfig;
+  process.exitCode = await runInProcess(selected?.argv ?? argv, process, stopping.signal);
 }
 
 /** Runs one command with the files and environment of this process, and returns its exit code. */

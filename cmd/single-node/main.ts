@@ -25,7 +25,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const logger = createLogger('single-node', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
     const extraArgs = extraArgsOf(options);
-    const kubernetesVersion = await nodeVersion(options, warn);
+    const kubernetesVersion = await nodeVersion(options);
     const node = {
       kubernetesVersion,
       nodeName: options.string('node-name'),

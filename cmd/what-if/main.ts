@@ -17,6 +17,7 @@ import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { withServerAddress } from './connection-error.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
 import { help, parseArguments } from '../../pkg/what-if/arguments.ts';
+import { withSelectedKubeconfig } from '../kubectl/selected-cluster.ts';
 
 /** A pod is unschedulable, is not created or cannot be evicted. */
 const problemsCode = 3;
@@ -31,7 +32,7 @@ const files: Omit<CommandEnvironment, 'namespace'> = {
 };
 
 async function run(argv: readonly string[], signal: AbortSignal): Promise<number> {
-  const { args, connection, output } = parseArguments(argv);
+  const { args, connection, output } = parseArguments(withSelectedKubeconfig(argv));
   const clock = new SystemClock();
   const context = chooseContext(new KubeconfigFiles(connection.text('kubeconfig')), connection);
   const transport = new LazyTransport(() => context, clock);

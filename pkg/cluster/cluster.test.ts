@@ -73,15 +73,6 @@ test('the flags describe a Vagrant cluster of release 1.36.0, which has no recor
   expect(opened.map(({ vagrantNetwork }) => vagrantNetwork)).toEqual(['192.168.56', '192.168.56']);
 });
 
-test('an upgrade applies the settings of its command', async () => {
-  const upgraded: boolean[] = [];
-  const host = hostWith(({ spec }) => ({ upgrade: async () => void upgraded.push(spec.offline) }));
-  await new LocalCluster(directory, host).start({}, { offline: false });
-  await new LocalCluster(directory, host, { offline: true }).upgrade();
-  expect(upgraded).toEqual([true]);
-  expect(new LocalCluster(directory, host).spec.offline).toBe(true);
-});
-
 test('a deletion with a time limit stops only the pods that can write to the host, and prints nothing', async () => {
   for (const readOnly of [true, false]) {
     const node = new FakeNode('m-k8s', () => ({ code: 1 }));

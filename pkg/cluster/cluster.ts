@@ -4,7 +4,6 @@ import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { SystemClock } from '../base/clock.ts';
 import { attempt, errorMessage } from '../base/errors.ts';
-import { OptionError } from '../base/option-error.ts';
 import { shellArgument } from '../base/shell/quote.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from './checkpoint/contracts.ts';
@@ -24,8 +23,6 @@ import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, remo
 import { completeRecord, driverOfFiles, recordOfSandbox } from './migrations/records.ts';
 import {
   checkSpec,
-  differingSettings,
-  hasSetting,
   settingsWith,
   withChanges,
   type ClusterSpec,
@@ -63,6 +60,7 @@ import { runPlan } from './start.ts';
 import { changeRelease, requireOwnNodes, type ReleaseChange } from './change-release.ts';
 import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';
 import { unmigratedBackend } from './migrations/unmigrated-backend.ts';
+import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 
 export type StartOptions = Partial<
   Pick<
@@ -71,10 +69,10 @@ export type StartOptions = Partial<
     | 'from'
     | 'source'
     | 'inherited'
-    | 'fallback'
     | 'hasImages'
     | 'reservedPorts'
     | 'cleansUp'
+    | 'keepsImages'
     | 'owner'
     | 'recoversEtcd'
   >
@@ -285,7 +283,7 @@ export class LocalCluster {
     const plan = planCluster(record, request, observed);
     const backend = await this.open(plan.spec);
     const run = { stateDirectory, plan, request, observed, backend, host };
-    const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.remove());
+    const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.discard(options));
     if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
     // A cluster whose containers were removed still has its record, and its data.
     const foundState = observed.state === 'none' && plan.existing !== undefined ? 'stopped' : observed.state;
@@ -345,6 +343,11 @@ export class LocalCluster {
     await removeClusterFiles(stateDirectory, 'everything');
   }
 
+  /** Removes a cluster whose creation has not finished. */
+  discard({ keepsImages = false }: Pick<StartOptions, 'keepsImages'>): Promise<void> {
+    return keepsImages ? this.delete() : this.remove();
+  }
+
   /** Returns the back end of a running cluster that has a feature. */
   async #running(feature: DriverFeature): Promise<ClusterStatus & { readonly backend: ClusterBackend }> {
     const backend = await this.open();
@@ -363,7 +366,7 @@ export class LocalCluster {
    * Upgrades a cluster to this release, which restarts it unless it runs this build. Then it changes the Kubernetes
    * version, if one is given or a change is unfinished. That keeps the pods running.
    */
-  upgrade(kubernetesVersion = this.#requested.kubernetesVersion): Promise<void> {
+  upgrade(kubernetesVersion?: KubernetesVersion): Promise<void> {
     return this.locked(async () => {
       const wanted = kubernetesVersion ?? this.record?.upgradingTo;
       if (wanted !== undefined) (await this.#openAnyRelease()).require('upgrade --kubernetes-version');
@@ -372,10 +375,8 @@ export class LocalCluster {
       const { state } = await backend.status();
       if (state === 'none' && this.creation !== 'complete')
         throw new ClusterError('not-up', 'no cluster is up', advice`run ${coxswain('create')}`);
-      // "make upgrade" accepts the settings of "make up".
-      const changes = { ...settingsWith(this.#requested, 'isChangeable'), kubernetesVersion: undefined };
       const needsUpgrade = this.record?.needsUpgrade === true;
-      if (needsUpgrade || state !== 'running' || differingSettings(changes, this.spec).length > 0) {
+      if (needsUpgrade || state !== 'running') {
         const started = await this.start();
         if (wanted !== undefined || !needsUpgrade) await started.backend.upgrade(wanted);
         return;
@@ -479,16 +480,11 @@ export class LocalCluster {
   /** Locks this running cluster while `create` starts a copy of it with the given settings and options. */
   fork<T>(
     create: (spec: ClusterSpec, options: StartOptions) => Promise<T>,
-    requestedMounts: readonly HostMount[] | undefined = this.#requested.mounts,
+    requestedMounts?: readonly HostMount[],
   ): Promise<T> {
     return this.locked(async () => {
       const source = await this.#openForCopy('fork');
       const record = must(this.record, 'a cluster that can be forked has a record');
-      const ofSource = { ...this.#requested, apiPort: undefined, offline: undefined, mounts: undefined };
-      const [differing] = differingSettings(ofSource, record.spec).filter(({ name }) => hasSetting(record.spec, name));
-      if (differing !== undefined) {
-        throw new OptionError(`${differing.label}: a fork takes this setting from its source; omit it`);
-      }
       const { spec, warnings } = withoutGonePaths(record.spec, this.stateDirectory);
       const { mounts, notices } = forkedMounts(spec, requestedMounts);
       for (const warning of warnings) this.#host.print(advice`Warning: ${warning}`);

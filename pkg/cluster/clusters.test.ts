@@ -1,16 +1,18 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { poll } from '../host/poll.ts';
 import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
 import { withContext } from './contexts/kubeconfig-text.ts';
-import { NamedClusters } from './clusters.ts';
+import { Clusters } from './clusters.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
 import { startCluster } from './library.ts';
 import { chooseDriver } from './drivers/drivers.ts';
 import { fakeBackend, quietHost, startedCluster } from './testing/fake-backend.ts';
 import type { BackendContext, ClusterBackend, StartedCluster } from './drivers/backend.ts';
+import { createUnchecked } from './testing/create-unchecked.ts';
+import { selectCluster } from './select.ts';
 
 let home = '';
 beforeEach(() => void (home = temporaryDirectory('named-clusters-')));
@@ -40,13 +42,13 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     };
     return { ...fake, start: (request) => fake.start(request).then(finish), require };
   };
-  return { clusters: new NamedClusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
+  return { clusters: new Clusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }
 
 test('clusters get their own ports and contexts, and deleting them leaves nothing behind', async () => {
   const { clusters } = rig();
-  await Promise.all([clusters.create('a', docker), clusters.create('b', docker)]);
-  await clusters.get('b').stop();
+  await Promise.all([createUnchecked(clusters, 'a', docker), createUnchecked(clusters, 'b', docker)]);
+  await clusters.open('b').stop();
   const [a, b] = await clusters.list();
   expect([a?.status, b?.status]).toEqual(['Running', 'Stopped']);
   expect(a?.server).not.toBe(b?.server);
@@ -63,7 +65,10 @@ test('clusters get their own ports and contexts, and deleting them leaves nothin
 
 test('of two concurrent creations of one name, the second fails and leaves the cluster alone', async () => {
   const { clusters, state } = rig();
-  const results = await Promise.allSettled([clusters.create('a', docker), clusters.create('a', docker)]);
+  const results = await Promise.allSettled([
+    createUnchecked(clusters, 'a', docker),
+    createUnchecked(clusters, 'a', docker),
+  ]);
   expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected']);
   expect([state.boots.length, (await clusters.list())[0]?.status]).toEqual([1, 'Running']);
 });
@@ -71,14 +76,14 @@ test('of two concurrent creations of one name, the second fails and leaves the c
 test('a failed creation is removed, or kept until the next one with retain', async () => {
   const { clusters, state, isUp } = rig();
   state.failure = new ClusterError('timeout', 'not Ready', 'read the log with "coxswain shell"');
-  await expect(clusters.create('a', docker)).rejects.toMatchObject({
+  await expect(createUnchecked(clusters, 'a', docker)).rejects.toMatchObject({
     fix: expect.stringContaining('--retain') as string,
   });
   expect([isUp.size, existsSync(clusters.directoryOf('a')), existsSync(userFile())]).toEqual([0, false, false]);
-  await expect(clusters.create('a', { ...docker, workers: 5 }, { retain: true })).rejects.toBe(state.failure);
+  await expect(createUnchecked(clusters, 'a', { ...docker, workers: 5 }, { retain: true })).rejects.toBe(state.failure);
   expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Incomplete' }]);
   state.failure = undefined;
-  await clusters.create('a', docker);
+  await createUnchecked(clusters, 'a', docker);
   expect(state.boots.at(-1)?.workers).toBe(2);
   expect(await clusters.deleteIfIncomplete('a')).toBe(false);
 });
@@ -86,7 +91,7 @@ test('a failed creation is removed, or kept until the next one with retain', asy
 test('when workloads do not recover, create and start fail but keep the cluster and its context', async () => {
   const { clusters, state } = rig();
   state.failure = new WorkloadsNotReadyError(['pod default/web (CrashLoopBackOff)']);
-  await expect(clusters.create('a', docker)).rejects.toEqual(state.failure);
+  await expect(createUnchecked(clusters, 'a', docker)).rejects.toEqual(state.failure);
   expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Running' }]);
   expect(readFileSync(userFile(), 'utf8')).toContain('current-context: coxswain-a');
   writeFileSync(userFile(), '');
@@ -96,12 +101,12 @@ test('when workloads do not recover, create and start fail but keep the cluster 
 
 test('a cluster whose record cannot be read is not deleted as if the record were damaged', async () => {
   const { clusters, isUp } = rig();
-  await clusters.create('a', docker);
+  await createUnchecked(clusters, 'a', docker);
   const record = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
   rmSync(record);
   mkdirSync(record);
   await expect(clusters.delete('a')).rejects.toThrow('cannot read');
-  expect([isUp.size, existsSync(clusters.get('a').kubeconfigFile)]).toEqual([1, true]);
+  expect([isUp.size, existsSync(clusters.open('a').kubeconfigFile)]).toEqual([1, true]);
 });
 
 test('a driver that cannot restore a snapshot is not chosen for one', async () => {
@@ -113,8 +118,8 @@ test('a driver that cannot restore a snapshot is not chosen for one', async () =
 test('a start uses the stored settings, persists successful changes, and keeps the current context', async () => {
   const { clusters, state } = rig({ COXSWAIN_OFFLINE: '1' });
   const settings = { ...docker, featureGates: { A: true }, mirrors: [{ registry: 'docker.io', url: 'http://m' }] };
-  await clusters.create('a', settings);
-  await clusters.create('b', docker);
+  await createUnchecked(clusters, 'a', settings);
+  await createUnchecked(clusters, 'b', docker);
   await clusters.start('a', { workers: 1 });
   state.failure = new Error('no such luck');
   await expect(clusters.start('a', { workers: 9 })).rejects.toBe(state.failure);
@@ -126,7 +131,7 @@ test('a start uses the stored settings, persists successful changes, and keeps t
 
 test('a cluster whose containers were removed is started with its own driver and settings', async () => {
   const { clusters, state, isUp } = rig();
-  await clusters.create('a', { ...docker, workers: 1 });
+  await createUnchecked(clusters, 'a', { ...docker, workers: 1 });
   isUp.clear();
   await clusters.start('a');
   expect(state.boots[1]).toEqual(state.boots[0]);
@@ -134,7 +139,7 @@ test('a cluster whose containers were removed is started with its own driver and
 
 test('a Vagrant cluster takes another version only after its VMs were destroyed', async () => {
   const { clusters, isUp } = rig();
-  await clusters.create('a', { driver: 'vagrant', kubernetesVersion: '1.36' });
+  await createUnchecked(clusters, 'a', { driver: 'vagrant', kubernetesVersion: '1.36' });
   await expect(clusters.start('a', { kubernetesVersion: '1.37' })).rejects.toThrow('upgrade --kubernetes-version');
   isUp.clear();
   await clusters.start('a', { kubernetesVersion: '1.37' });
@@ -143,7 +148,7 @@ test('a Vagrant cluster takes another version only after its VMs were destroyed'
 
 test('a deletion keeps the record until it has removed the context', async () => {
   const { clusters } = rig();
-  await clusters.create('a', docker);
+  await createUnchecked(clusters, 'a', docker);
   writeFileSync(`${userFile()}.lock`, '', { mode: 0 });
   const deletion = clusters.delete('a');
   const removed = await poll(() => !clusters.names().includes('a'), 200);
@@ -155,10 +160,10 @@ test('a deletion keeps the record until it has removed the context', async () =>
 
 test('a new cluster has one etcd member, and one of release 2.0.0 keeps three', async () => {
   const { clusters, state } = rig();
-  await clusters.create('a', docker);
-  await clusters.create('b', { ...docker, etcdMembers: 3 });
+  await createUnchecked(clusters, 'a', docker);
+  await createUnchecked(clusters, 'b', { ...docker, etcdMembers: 3 });
   const file = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
-  await clusters.get('a').stop();
+  await clusters.open('a').stop();
   writeFileSync(file, JSON.stringify({ version: 1, spec: docker, isComplete: true }));
   await clusters.start('a');
   expect(state.boots.map(({ etcdMembers }) => etcdMembers)).toEqual([1, 3, 3]);
@@ -167,7 +172,7 @@ test('a new cluster has one etcd member, and one of release 2.0.0 keeps three', 
 test('a context in a separate kubeconfig is removed from that file', async () => {
   const { clusters } = rig();
   const kubeconfig = path.join(home, 'ci.yaml');
-  await clusters.create('a', docker, { kubeconfig });
+  await createUnchecked(clusters, 'a', docker, { kubeconfig });
   expect([readFileSync(kubeconfig, 'utf8'), existsSync(userFile())]).toEqual([clusters.kubeconfig('a'), false]);
   await clusters.delete('a');
   expect(readFileSync(kubeconfig, 'utf8')).not.toContain('coxswain');
@@ -177,13 +182,13 @@ test('a broken kubeconfig fails the creation before any node exists, and stays a
   const { clusters, state } = rig();
   mkdirSync(path.dirname(userFile()));
   writeFileSync(userFile(), 'clusters: [');
-  await expect(clusters.create('a', docker)).rejects.toThrow('cannot update the kubeconfig');
+  await expect(createUnchecked(clusters, 'a', docker)).rejects.toThrow('cannot update the kubeconfig');
   expect([state.boots, readFileSync(userFile(), 'utf8')]).toEqual([[], 'clusters: [']);
 });
 
 test('a cluster with a damaged record is listed, and can be deleted', async () => {
   const { clusters } = rig();
-  await clusters.create('a', docker);
+  await createUnchecked(clusters, 'a', docker);
   writeFileSync(path.join(clusters.directoryOf('a'), 'coxswain-cluster.json'), '{');
   expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Unknown' }]);
   expect([await clusters.delete('a'), clusters.names({ leftovers: true })]).toEqual([true, []]);
@@ -231,22 +236,53 @@ test('the library validates the driver before it starts anything', async () => {
   expect(existsSync(stateDirectory)).toBe(false);
 });
 
-test.each([
-  ['current-context: coxswain-a', 'a'],
-  ['current-context: coxswain-deleted', 'default'],
-  ['current-context: production', 'default'],
-  ['{damaged', 'default'],
-])('with the kubeconfig %j, a command without a name selects %s', async (text, name) => {
+test.each(['current-context: coxswain-deleted', 'current-context: production', '{damaged'])(
+  'with the kubeconfig %j, a command does not choose among several clusters',
+  async (text) => {
+    const { clusters } = rig();
+    for (const name of ['a', 'default']) await createUnchecked(clusters, name, docker);
+    writeFileSync(userFile(), 'current-context: coxswain-a');
+    expect(selectCluster(clusters).name).toBe('a');
+    writeFileSync(userFile(), text);
+    expect(() => selectCluster(clusters)).toThrow('you have several clusters');
+  },
+);
+
+test('the path of a named cluster is as good as its name, also through a link', async () => {
   const { clusters } = rig();
-  for (const each of ['a', 'b']) await clusters.create(each, docker);
-  writeFileSync(userFile(), text);
-  expect(clusters.impliedName()).toBe(name);
+  await createUnchecked(clusters, clusters.directoryOf('a'), docker);
+  expect(readFileSync(userFile(), 'utf8')).toContain('current-context: coxswain-a');
+  symlinkSync(clusters.root, path.join(home, 'link'));
+  expect(await clusters.delete(path.join(home, 'link', 'a'))).toBe(true);
+  expect(readFileSync(userFile(), 'utf8')).not.toContain('coxswain');
+});
+
+test('a cluster in another directory gets a context only on request, and loses it when it is deleted', async () => {
+  const { clusters } = rig();
+  const directory = path.join(home, 'project', 'state');
+  await createUnchecked(clusters, directory, docker);
+  await clusters.start(directory);
+  expect(existsSync(userFile())).toBe(false);
+  await clusters.mergeKubeconfig(directory);
+  expect(readFileSync(userFile(), 'utf8')).toContain(`current-context: coxswain-${directory}`);
+  await clusters.delete(directory);
+  expect(readFileSync(userFile(), 'utf8')).not.toContain('coxswain');
+});
+
+test("a failed creation keeps the images that the user's directory had", async () => {
+  const { clusters, state } = rig();
+  const index = path.join(home, 'state', 'cache', 'layout', 'index.json');
+  mkdirSync(path.dirname(index), { recursive: true });
+  writeFileSync(index, '{}');
+  state.failure = new Error('no such luck');
+  await expect(createUnchecked(clusters, path.join(home, 'state'), docker)).rejects.toBe(state.failure);
+  expect(existsSync(index)).toBe(true);
 });
 
 test('a start writes a lost kubeconfig again, unless kubectl would not read it', async () => {
   const { clusters } = rig();
   const temporary = path.join(home, 'ci.yaml');
-  await clusters.create('a', docker);
+  await createUnchecked(clusters, 'a', docker);
   await clusters.mergeKubeconfig('a', temporary);
   for (const file of [userFile(), temporary]) rmSync(file);
   await clusters.start('a');

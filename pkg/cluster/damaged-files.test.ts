@@ -5,7 +5,7 @@ import type { ClusterBackend } from './drivers/backend.ts';
 import { openBackend } from './drivers/drivers.ts';
 import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
 import { removeLeftovers } from '../host/removal.ts';
-import { NamedClusters } from './clusters.ts';
+import { Clusters } from './clusters.ts';
 import { plannedNodes } from '../cluster-model/settings/resolve.ts';
 import { finishReset } from './saved/open-cluster.ts';
 import { fakeBackend, quietHost } from './testing/fake-backend.ts';
@@ -28,8 +28,8 @@ const files: Readonly<Record<string, string>> = {
 
 let home = '';
 const inCluster = (name: string): string => path.join(home, 'coxswain/clusters/dev', name);
-const clustersWith = (backendOf: Parameters<typeof quietHost>[0] = openBackend): NamedClusters =>
-  new NamedClusters(quietHost(backendOf, { env: { HOME: home, XDG_STATE_HOME: home } }));
+const clustersWith = (backendOf: Parameters<typeof quietHost>[0] = openBackend): Clusters =>
+  new Clusters(quietHost(backendOf, { env: { HOME: home, XDG_STATE_HOME: home } }));
 
 function write(name: string, text: string): void {
   mkdirSync(path.dirname(inCluster(name)), { recursive: true });
@@ -49,7 +49,7 @@ describe.each([
     damage(name);
     const clusters = clustersWith();
     expect(await clusters.list()).toMatchObject([{ name: 'dev' }]);
-    await clusters.get('dev').stop({ force: true });
+    await clusters.open('dev').stop({ force: true });
     expect([await clusters.delete('dev'), existsSync(inCluster(''))]).toEqual([true, false]);
   });
 
@@ -73,7 +73,7 @@ test('a cluster with a writable mount is deleted even if it cannot stop its pods
 });
 
 test('a save names a damaged root filesystem', async () => {
-  const backend = await clustersWith().get('dev').open();
+  const backend = await clustersWith().open('dev').open();
   await expect(backend.save(inCluster('a.tar'))).rejects.toThrow(/root filesystem .* is damaged/);
 });
 

@@ -3,7 +3,6 @@ import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
 import { makePrivate, protectUserCache } from '../host/private-state.ts';
-import { defaultStateDirectory } from '../cluster-model/state/layout.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {
@@ -30,13 +29,4 @@ export function protectHomeDirectories(env: Environment): void {
   const clusters = clustersDirectory(env);
   if (existsSync(clusters)) [path.dirname(clusters), clusters].forEach(makePrivate);
   protectUserCache(env);
-}
-
-/** The relative path of the default state directory in the working directory, or in the nearest parent that has one. */
-export function nearestStateDirectory(): string | undefined {
-  for (let directory = process.cwd(); ; directory = path.dirname(directory)) {
-    const candidate = path.join(directory, defaultStateDirectory);
-    if (existsSync(candidate)) return path.relative('.', candidate);
-    if (directory === path.dirname(directory)) return undefined;
-  }
 }

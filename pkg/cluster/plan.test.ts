@@ -121,7 +121,7 @@ test.each([
   ['create', {}, { saved }, { etcdMembers: 1, controlPlanes: 3 }],
   ['kind', { serviceCidr: '10.1.0.0/16' }, {}, { podNetworkCidr: '10.244.0.0/16', serviceCidr: '10.1.0.0/16' }],
   ['kind', { disable: ['coredns'] }, {}, { disable: ['coredns', ...profiles.kind.spec.disable] }],
-  ['make', {}, {}, { etcdMembers: 3, nodeNetwork: '192.168.1.0/24', apiPort: 6443 }],
+  ['tutorial', {}, {}, { etcdMembers: 3, nodeNetwork: '192.168.1.0/24', apiPort: 6443 }],
 ] as const)('a new cluster of the profile %s with %j gets its settings', (name, changes, observed, spec) => {
   expect(plan(undefined, { profile: profiles[name], changes }, observed).spec).toMatchObject(spec);
 });
@@ -147,7 +147,7 @@ test.each([
   ['avoids the routes', undefined, {}, { routes: ['192.168.213.0/24'] }, '192.168.214.0/24'],
   ['avoids the ranges', undefined, { changes: { podNetworkCidr: '192.168.0.0/16' } }, {}, '10.213.213.0/24'],
   ['is the requested one', undefined, { changes: { nodeNetwork: '10.9.9.0/24' } }, {}, '10.9.9.0/24'],
-  ['is that of make up', undefined, { profile: profiles.make }, {}, '192.168.1.0/24'],
+  ['is that of make up', undefined, { profile: profiles.tutorial }, {}, '192.168.1.0/24'],
   ['is that of a snapshot', undefined, {}, { saved: { nodeNetwork: '10.7.7.0/24' } }, '10.7.7.0/24'],
   ['is chosen for Docker too', undefined, { changes: { driver: 'docker' } }, {}, '192.168.213.0/24'],
   ['of an existing cluster is not chosen again', stored, {}, { routes: ['192.168.1.0/24'] }, '192.168.1.0/24'],

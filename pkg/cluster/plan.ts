@@ -1,6 +1,5 @@
 /** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
 import { advice, coxswain } from '../base/advice.ts';
-import type { VersionChoice } from '../api/features/fallback-version.ts';
 import { isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
 import type { ClusterStatus, StartRequest } from './drivers/backend.ts';
@@ -30,12 +29,12 @@ export interface ClusterRequest
   readonly profile: Profile;
   /** Settings from the record of another cluster, such as the source of a fork. A new cluster takes them unchecked. */
   readonly inherited?: ClusterSpec | undefined;
-  /** The version for a new cluster, if `changes` names none and the default does not accept them. */
-  readonly fallback?: VersionChoice | undefined;
   /** The API ports of the user's other clusters, which may be stopped. */
   readonly reservedPorts?: readonly number[] | undefined;
   /** Deletes a new cluster if a step fails. Otherwise the next start resumes its creation. */
   readonly cleansUp?: boolean | undefined;
+  /** That cleanup keeps the images, which the directory had before. */
+  readonly keepsImages?: boolean | undefined;
   /** Makes a new cluster temporary. */
   readonly owner?: ClusterOwner | undefined;
 }
@@ -111,7 +110,7 @@ function settledSettings(spec: CompleteSpec): ClusterSpec {
 /** `unfinished` is the record of a creation that this command resumes. */
 function newRecord(
   unfinished: ClusterRecord | undefined,
-  { changes, inherited = {}, fallback, profile, source, owner }: ClusterRequest,
+  { changes, inherited = {}, profile, source, owner }: ClusterRequest,
   { host, saved, unrecorded = {}, holdsApiPort, build }: ObservedState,
 ): ClusterRecord {
   const earlier: ClusterSpec = {
@@ -122,7 +121,6 @@ function newRecord(
   const layers: readonly ClusterSpec[] = [
     inherited,
     earlier,
-    { kubernetesVersion: fallback?.version },
     changes,
     // The nodes of a snapshot boot with its version, and are upgraded afterward. Only workers can be added.
     { ...saved, workers: saved && (changes.workers ?? earlier.workers ?? saved.workers) },

@@ -56,7 +56,6 @@ async function checkSettings({ plan, request, observed, backend, host }: PlanRun
   const isActive = observed.state === 'running' || observed.holdsApiPort === true;
   await checkPortMappings(spec, isActive ? (existing?.spec.ports ?? []) : [], backend.publishedPorts(), host.env);
   warn(host, warnings);
-  if (name === 'create' && request.fallback?.notice !== undefined) warn(host, [request.fallback.notice]);
   if (observed.state === 'none' && !spec.offline && hasSetting(spec, 'nodeNetwork'))
     warn(host, hiddenHostNetworks(spec, observed.host.routes ?? []));
 }
@@ -92,14 +91,11 @@ async function publishPorts(run: PlanRun): Promise<void> {
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
-/** Records the settings and the version that the cluster really has, and says where they differ from the request. */
+/** Records the settings and the version that the cluster really has. */
 async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster): Promise<void> {
-  const { stateDirectory, plan, request, host } = run;
+  const { stateDirectory, plan, host } = run;
   const { kubernetesVersion, upgradingTo } = versions;
   const spec = withChanges(plan.record.spec, { ...actual, kubernetesVersion });
-  const { apiPort } = spec;
-  if (hasSetting(spec, 'apiPort') && apiPort !== (request.changes.apiPort ?? apiPort))
-    host.print(`Keeping API server port ${apiPort}: it can change only while the cluster is stopped`);
   if (plan.version === undefined && upgradingTo !== undefined)
     host.print(advice`The change to Kubernetes ${upgradingTo} is unfinished. Run ${coxswain('upgrade')} to resume it.`);
   await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, needsUpgrade: undefined, isComplete: true });

@@ -17,7 +17,12 @@ export type Kubectl = (args: readonly string[], options?: Pick<CommandOptions, '
 export function builtInKubectl(cluster: { readonly bundle: string; readonly stateDirectory: string }): Kubectl {
   // The discovery cache stays out of ~/.kube.
   const KUBECACHEDIR = transientFiles.kubectlCache.pathIn(cluster.stateDirectory);
-  const env = { KUBECONFIG: provideConnectionFile(cluster.stateDirectory), KUBECACHEDIR, KUBERC: 'off' };
+  const env = {
+    KUBECONFIG: provideConnectionFile(cluster.stateDirectory),
+    KUBECACHEDIR,
+    KUBERC: 'off',
+    COXSWAIN_CLUSTER: undefined,
+  };
   return (args, options = {}) => {
     const [program, ...words] = builtInCommand(cluster.bundle, ['kubectl', ...args]);
     return runCommand(program, words, { ...options, env });

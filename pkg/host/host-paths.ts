@@ -168,7 +168,7 @@ export async function copyFlagFiles(spec: ClusterSpec, stateDirectory: string): 
 
 /** Creates the missing directories that a kind file mounts. If `start` fails, it removes those that are still empty. */
 export async function withMountedDirectories<T>(
-  config: ClusterConfig,
+  config: Pick<ClusterConfig, 'directories'>,
   stateDirectory: string,
   start: () => Promise<T>,
 ): Promise<T> {

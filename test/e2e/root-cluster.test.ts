@@ -19,7 +19,7 @@ let cluster: Cluster;
 let apiPort = 0;
 
 function coxswain(...args: readonly string[]): Promise<unknown> {
-  const command = [path.join(repository, 'dist/coxswain/start.cjs'), 'cluster', ...args];
+  const command = [path.join(repository, 'dist/coxswain/start.cjs'), ...args];
   return promisify(execFile)(process.execPath, [...command, `--state-dir=${stateDirectory}`]);
 }
 
@@ -36,14 +36,14 @@ const app = new SampleApp(kubectl);
 
 beforeAll(async () => {
   // An interrupted run may have left its cluster.
-  await coxswain('down');
+  await coxswain('delete');
   [apiPort = 0] = await freePorts(1);
   cluster = await startCluster({ stateDirectory, apiPort });
   await app.deploy();
 }, startTimeoutMs);
 
 afterAll(async () => {
-  await coxswain('down');
+  await coxswain('delete');
   rmSync(snapshot, { force: true });
 });
 
@@ -54,7 +54,7 @@ test(
     await coxswain('save', snapshot);
     await app.inClient('echo changed > /data/restored');
     await kubectl(['delete', 'service', 'web']);
-    await coxswain('down');
+    await coxswain('delete');
     cluster = await startCluster({ stateDirectory, apiPort, from: snapshot });
     await app.prints('cat /data/restored', 'saved');
     await app.responds();

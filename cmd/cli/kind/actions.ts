@@ -11,7 +11,7 @@ import { apiPort, kindHostname } from '../../../pkg/cluster-model/contracts/topo
 import { fullImageName } from '../../../pkg/images/oci/layout-index.ts';
 import { archivePrefix, enginePrefix, inspectEngineImage } from '../../../pkg/images/sources/image-source.ts';
 import type { LocalCluster } from '../../../pkg/cluster/cluster.ts';
-import type { NamedClusters } from '../../../pkg/cluster/clusters.ts';
+import type { Clusters } from '../../../pkg/cluster/clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster-model/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster-model/settings/kind-config.ts';
 import { choiceOf, withSource } from '../../../pkg/cluster-model/settings/spec-values.ts';
@@ -21,7 +21,6 @@ import { shells } from '../commands.ts';
 import { completionScripts } from '../completion.ts';
 import { load } from '../image-commands.ts';
 import { logs } from '../inspection.ts';
-import { checkRequest, createNamed } from '../lifecycle.ts';
 import type { Action, Session } from '../session.ts';
 import { kindClusters } from './clusters.ts';
 import type { KindCommand } from './commands.ts';
@@ -30,6 +29,7 @@ import { joinKindNetwork } from './docker/network.ts';
 import { hiddenDocker } from './install.ts';
 import { plannedNodes } from '../../../pkg/cluster-model/settings/resolve.ts';
 import { profiles } from '../../../pkg/cluster-model/settings/profiles.ts';
+import { createAndReport } from '../create.ts';
 
 /** The release of kind whose command line and config file are accepted. */
 export const kindVersion = '0.33.0';
@@ -47,7 +47,7 @@ const fileOf = (line: CommandLine): string | undefined =>
     ?.map((file) => path.resolve(file))
     .at(-1);
 
-function existing(line: CommandLine, session: Session): { readonly clusters: NamedClusters; readonly name: string } {
+function existing(line: CommandLine, session: Session): { readonly clusters: Clusters; readonly name: string } {
   const [{ clusters, names }, name] = [kindClusters(session), nameOf(line)];
   session.selector = { name };
   if (names.includes(name)) return { clusters, name };
@@ -56,8 +56,8 @@ function existing(line: CommandLine, session: Session): { readonly clusters: Nam
 }
 
 /** Includes stopped nodes, as kind does. */
-function nodesOf(clusters: NamedClusters, name: string): readonly string[] {
-  return plannedNodes(clusters.get(name).spec).map((node) => kindHostname(name, node.name));
+function nodesOf(clusters: Clusters, name: string): readonly string[] {
+  return plannedNodes(clusters.open(name).spec).map((node) => kindHostname(name, node.name));
 }
 
 /** Throws unless the nodes of a snapshot have the names that they would get in this cluster. */
@@ -88,15 +88,25 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   const name = givenName(line) ?? config.name ?? 'kind';
   const spec = { ...config.spec, kindName: name };
   if (from !== undefined) await requireKindSnapshot(from, name);
-  const { clusters } = kindClusters(session);
-  if (clusters.isKindCluster(name) && clusters.get(name).creation === 'complete')
+  const { clusters, names } = kindClusters(session);
+  if (names.includes(name) && clusters.open(name).creation === 'complete')
     throw new ClusterError(
       'boot-failed',
       `node(s) already exist for a cluster with the name "${name}"`,
       advice`run "kind delete cluster --name ${name}", or ${aboutCluster({ name }, coxswain('start'))} if it is stopped`,
     );
-  const request = await checkRequest({ ...config, spec, from, kubeconfig: fileOf(line) }, session);
-  await createNamed(line, session, { ...request, name }, profiles.kind, () => connectContainers(name, session));
+  for (const warning of config.warnings) session.warn(warning);
+  const cluster = clusters.directoryOf(name);
+  const request = {
+    cluster,
+    spec,
+    from,
+    profile: profiles.kind,
+    directories: config.directories,
+    kubeconfig: fileOf(line),
+    retain: line.boolean('retain'),
+  };
+  await createAndReport(session, request, { whenCreated: () => connectContainers(name, session) });
 }
 
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {
@@ -104,7 +114,7 @@ async function deleteNamed(wanted: readonly string[], line: CommandLine, session
   for (const name of wanted) {
     session.selector = { name };
     session.print(`Deleting cluster "${name}" ...`);
-    if (names.includes(name)) await clusters.delete(name, fileOf(line), { podsMsMax });
+    if (names.includes(name)) await clusters.delete(name, { kubeconfig: fileOf(line), podsMsMax });
     else if (clusters.names().includes(name))
       session.warn(
         advice`keeping the cluster "${name}", which kind did not create; ${aboutCluster({ name }, coxswain('delete'))} deletes it`,
@@ -140,7 +150,7 @@ async function loadImages(prefix: string, line: CommandLine, session: Session): 
   if (unknown !== undefined) throw new OptionError(`unknown node: "${unknown}"`);
   const sources: string[] = [];
   for (const source of new Set(line.args)) {
-    if (prefix === enginePrefix && (await isOnlyInCluster(source, clusters.get(name)))) {
+    if (prefix === enginePrefix && (await isOnlyInCluster(source, clusters.open(name)))) {
       session.print(`Image "${source}" is already present on all nodes, and no engine has it.`);
     } else {
       sources.push(prefix + source);

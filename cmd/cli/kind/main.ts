@@ -5,7 +5,6 @@ import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
 import { parseCommandLine, type CommandRow } from '../command-line.ts';
 import { commandHelp, twoColumns } from '../help.ts';
-import { namedReports } from '../reports.ts';
 import { Session } from '../session.ts';
 import { kindActions, kindVersion } from './actions.ts';
 import { kindCommands, type KindCommand } from './commands.ts';
@@ -84,7 +83,7 @@ async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Se
 export async function runKind(argv: readonly string[]): Promise<void> {
   let session: Session | undefined;
   try {
-    await run(argv, (isQuiet) => (session = new Session(namedReports, isQuiet ? 'none' : 'stderr')));
+    await run(argv, (isQuiet) => (session = new Session(isQuiet ? 'none' : 'stderr')));
   } catch (err) {
     // The messages of these errors include their causes.
     const cause = err instanceof ClusterError ? err.message : errorMessage(err);

@@ -2,7 +2,6 @@
 import { version } from '../../../package.json';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import type { Mask } from '../../../pkg/base/testing/simulated-host/transcripts.ts';
-import { withEntryPoint } from '../command-names.ts';
 
 const installation = '/opt/coxswain';
 const bundle = `${installation}/dist/coxswain.cjs`;
@@ -27,10 +26,6 @@ export async function installCoxswain(host: SimulatedHost): Promise<(args: reado
     host.files.copyFromRepository(`deploy/${name}`, `${installation}/deploy/${name}`);
   }
   process.argv = [process.execPath, bundle];
-  const named = await import('../main.ts');
-  const ofDirectory = await import('../../cluster/main.ts');
-  return (args) => {
-    const [entryPoint, ...argv] = withEntryPoint(args);
-    return host.run(() => (entryPoint === 'cli' ? named : ofDirectory).main(argv));
-  };
+  const { main } = await import('../main.ts');
+  return (args) => host.run(() => main(args));
 }

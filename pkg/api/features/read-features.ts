@@ -21,6 +21,8 @@ export interface FeatureSettings {
   readonly features: Features;
   /** Warnings about values that have no effect. */
   readonly warnings: readonly string[];
+  /** The gates that those warnings are about, as `NAME` and the given value. */
+  readonly unsupported: ReadonlyMap<string, string>;
 }
 
 /**
@@ -34,6 +36,11 @@ export function readFeatures(
 ): FeatureSettings {
   const overrides: Partial<Record<GateName, boolean>> = {};
   const warnings: string[] = [];
+  const unsupported = new Map<string, string>();
+  const ignore = (name: string, text: string, reason: string): void => {
+    unsupported.set(name, text);
+    warnings.push(`--feature-gates=${name}=${text} has no effect: ${reason}`);
+  };
   const defaults = new Features(version, {}, minCompatibilityVersion);
   for (const [key, text] of gates) {
     const name = key.replace(/^kube:/, '');
@@ -45,9 +52,8 @@ export function readFeatures(
       );
     const value = /^[1tT]/.test(text);
     if (name === 'AllAlpha' || name === 'AllBeta') {
-      if (value) warnings.push(`--feature-gates=${name}=true has no effect: turn on each gate by name`);
-      else if (name === 'AllBeta')
-        warnings.push('--feature-gates=AllBeta=false has no effect: turn off each gate by name');
+      if (value) ignore(name, 'true', 'turn on each gate by name');
+      else if (name === 'AllBeta') ignore(name, 'false', 'turn off each gate by name');
       continue;
     }
     const state = knownGateState(name, version);
@@ -56,7 +62,7 @@ export function readFeatures(
     if (defaultValue === value) continue;
     if (isLocked(state)) throw invalid(`cannot set feature gate ${name} to ${value}, feature is locked to ${!value}`);
     if (isImplemented(name, version)) overrides[name] = value;
-    else warnings.push(`--feature-gates=${name}=${text} has no effect: this server is built with ${name}=${!value}`);
+    else ignore(name, text, `this server is built with ${name}=${!value}`);
   }
-  return { features: new Features(version, overrides, minCompatibilityVersion), warnings };
+  return { features: new Features(version, overrides, minCompatibilityVersion), warnings, unsupported };
 }

@@ -71,9 +71,8 @@ export function pairsOfFlag(flags: readonly FlagValue[], flagName: string): Read
 
 /** Throws OptionError for a value that Coxswain does not implement in this version. */
 export function requireSupportedGates(gates: ReadonlyMap<string, string>, version: KubernetesVersion): void {
-  for (const [name, value] of gates) {
-    if (tuningGates.has(name.replace(/^kube:/, ''))) continue;
-    if (readFeatures(new Map([[name, value]]), version).warnings.length === 0) continue;
+  for (const [name, value] of readFeatures(gates, version).unsupported) {
+    if (tuningGates.has(name)) continue;
     throw new OptionError(
       `the feature gate ${name}=${value} is not supported in Kubernetes ${version}; remove it, or choose a gate that "coxswain kube-apiserver --help" does not mark with "no effect"`,
     );

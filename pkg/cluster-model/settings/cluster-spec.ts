@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { VersionChoice } from '../../api/features/fallback-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isDualStack, type ClusterRanges } from '../config/address-ranges.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
@@ -44,8 +43,6 @@ export interface ClusterConfig {
   readonly kubeconfig?: string | undefined;
   /** Directories that `spec` mounts and that do not exist yet. */
   readonly directories?: readonly string[] | undefined;
-  /** The version for a new cluster, if `spec` names none and the default does not accept it. */
-  readonly fallback?: VersionChoice | undefined;
   /** One warning for each field that is ignored or behaves differently than the user may expect. */
   readonly warnings: readonly string[];
 }

@@ -21,6 +21,9 @@ export const profiles = {
     hasAnyPort: true,
   },
   // Tutorials for the Vagrant cluster name the nodes' addresses.
-  make: { spec: { nodeNetwork: nodeNetworkCidr } },
+  tutorial: { spec: { nodeNetwork: nodeNetworkCidr } },
   library: { spec: {} },
 } as const satisfies Readonly<Record<string, Profile>>;
+
+/** The profiles that `--preset` offers. */
+export const presetNames = ['tutorial'] as const;

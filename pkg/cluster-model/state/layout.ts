@@ -16,7 +16,7 @@ import { StoredFile, StoredPath } from './stored-file.ts';
 const { listFormat, textFormat } = formats;
 const restoreOrDelete = advice`restore the file, or remove the cluster with ${coxswain('delete')}`;
 
-/** Where the Makefile, `coxswain cluster` and `startCluster()` keep their cluster. */
+/** Where the Makefile and `startCluster()` keep their cluster. */
 export const defaultStateDirectory = '.coxswain';
 
 /** The files of a state directory that are removed with the nodes. */

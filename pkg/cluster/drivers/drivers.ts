@@ -33,6 +33,8 @@ export async function openBackend(context: BackendContext): Promise<ClusterBacke
 /** The drivers that `coxswain create` tries, in order. Vagrant is slow, so it is used only on request. */
 export const automaticDrivers = ['namespaces', 'docker'] as const;
 
+export type DriverCheck = (driver: DriverName, stateDirectory: string) => Promise<readonly HostCheck[]>;
+
 /** Checks whether this host and this user meet the requirements of a driver, for a cluster in `stateDirectory`. */
 async function checkDriver(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
   return { namespaces: () => namespaceHostChecks(stateDirectory), docker: dockerChecks, vagrant: vagrantChecks }[
@@ -74,6 +76,11 @@ export interface DriverChoice {
   readonly skipped: readonly string[];
 }
 
+export function driverTitle(driver: DriverName): string {
+  const { nodeKind, isSelfContained } = driverTraits[driver];
+  return `${driver} (${nodeKind}${isSelfContained && process.getuid?.() !== 0 ? ', rootless' : ''})`;
+}
+
 /** Returns a warning for each feature that the chosen driver lacks on this host. */
 export function hostWarnings({ checks }: DriverChoice): readonly Advice[] {
   const warnings = checks.filter(({ status }) => status === 'warning');
@@ -103,7 +110,7 @@ export class NoDriverError extends ClusterError {
 export async function chooseDriver(
   spec: ClusterSpec & { readonly from?: string | undefined },
   stateDirectory: string,
-  check = checkDriver,
+  check: DriverCheck = checkDriver,
 ): Promise<DriverChoice> {
   checkSpec(spec);
   if (spec.driver !== undefined && spec.from !== undefined) requireFeatures(spec.driver, '--from');

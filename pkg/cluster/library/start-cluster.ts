@@ -1,36 +1,30 @@
 import path from 'node:path';
-import { advice, type Advice } from '../../base/advice.ts';
+import { advice } from '../../base/advice.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { builtInCommand } from '../../host/built-in-kubectl.ts';
-import { mustRun } from '../../host/run-command.ts';
-import {
-  ignoredSettings,
-  type ClusterConfig,
-  type ClusterSpec,
-  type SettingFields,
-} from '../../cluster-model/settings/cluster-spec.ts';
+import type { ClusterSpec, SettingFields } from '../../cluster-model/settings/cluster-spec.ts';
 import { Fields } from '../../cluster-model/settings/config-fields.ts';
 import { specFields, specOfFields } from '../../cluster-model/settings/config-file.ts';
 import { privilegedPortsFix } from '../host-ports.ts';
-import { LocalCluster, type RunningCluster, type StartOptions } from '../cluster.ts';
+import { LocalCluster, type RunningCluster } from '../cluster.ts';
 import type { Cluster, StopOptions } from '../../cluster-model/contracts/node.ts';
-import type { DriverName } from '../../cluster-model/contracts/driver-features.ts';
 import { ownInstallation } from '../../host/package-directory.ts';
 import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
 import { hasCluster } from '../../cluster-model/state/cluster-record.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
-import { chooseDriver, hostWarnings, openBackend } from '../drivers/drivers.ts';
-import { keepingOutOfGit } from '../../host/git-ignore.ts';
+import { openBackend } from '../drivers/drivers.ts';
 import { removeKubeconfig } from '../../host/removal.ts';
 import { rewordForLibrary } from '../library-errors.ts';
 import { createHandle } from './handle.ts';
 import { libraryOutput } from './output.ts';
 import { clustersDirectory, protectHomeDirectories } from '../home-directories.ts';
-import { createTemporaryCluster, temporaryClusterName, type RemovableCluster } from '../temporary/temporary-cluster.ts';
+import { type RemovableCluster } from '../temporary/temporary-cluster.ts';
 import { mountOwnersNotice } from '../operations/mount-owners.ts';
 import { notices } from '../operations/print-status.ts';
 import { profiles } from '../../cluster-model/settings/profiles.ts';
+import { createCluster } from '../create.ts';
+import { Clusters } from '../clusters.ts';
+import { temporaryClusterName } from '../temporary/temporary-name.ts';
 
 /**
  * Options for `startCluster()`: the fields of a config file, as described in docs/reference/configuration.md, and those
@@ -55,41 +49,6 @@ export interface ClusterOptions extends SettingFields {
   readonly onProgress?: (text: string) => void;
 }
 
-type CheckedComponents = Pick<ClusterConfig, 'warnings' | 'fallback'>;
-
-/** Validates feature gates and flags in a short-lived process that has the components' tables. */
-async function checkComponents(spec: ClusterSpec, bundle: string): Promise<CheckedComponents> {
-  if (spec.featureGates === undefined && spec.extraArgs === undefined) return { warnings: [] };
-  const [program, ...args] = builtInCommand(bundle, ['internal', 'check-components']);
-  const output = await mustRun(program, args, { input: JSON.stringify(spec) });
-  const result = JSON.parse(output) as CheckedComponents | { readonly error: string };
-  if ('error' in result) throw new OptionError(result.error);
-  return result;
-}
-
-interface LibraryStart {
-  readonly host: ClusterHost;
-  readonly stateDirectory: string;
-  readonly spec: ClusterSpec;
-  readonly options: Pick<StartOptions, 'from' | 'fallback'>;
-}
-
-function printWarnings(host: ClusterHost, warnings: readonly Advice[]): void {
-  for (const warning of warnings) host.print(advice`Warning: ${warning}`);
-}
-
-/** Returns the driver for a new cluster, and warns about what it lacks on this host. */
-async function driverFor({ host, stateDirectory, spec, options }: LibraryStart): Promise<DriverName> {
-  const choice = await chooseDriver({ ...spec, from: options.from }, stateDirectory);
-  printWarnings(host, [...ignoredSettings({ ...spec, driver: choice.driver }), ...hostWarnings(choice)]);
-  return choice.driver;
-}
-
-async function startTemporary(start: LibraryStart): Promise<RemovableCluster> {
-  const { host, stateDirectory, spec, options } = start;
-  return createTemporaryCluster(host, stateDirectory, { ...spec, driver: await driverFor(start) }, options);
-}
-
 /** Returns a function that deletes a cluster which the start has created. It leaves any other as it was found. */
 function cleanupOf(running: RunningCluster, host: ClusterHost): RemovableCluster['remove'] {
   const { stateDirectory, spec, foundState } = running;
@@ -102,17 +61,6 @@ function cleanupOf(running: RunningCluster, host: ClusterHost): RemovableCluster
     if (foundState === 'stopped') await cluster.stop(options);
     isDone = true;
   };
-}
-
-async function startOrReuse(start: LibraryStart, hasAnyPort: boolean): Promise<RemovableCluster> {
-  const { host, stateDirectory, spec, options } = start;
-  const cluster = new LocalCluster(stateDirectory, host, spec);
-  const isNew = cluster.creation === 'none';
-  if (!isNew) printWarnings(host, ignoredSettings({ ...spec, driver: cluster.spec.driver }));
-  const driver = isNew ? await driverFor(start) : undefined;
-  const profile = { ...profiles.library, ...(hasAnyPort && { hasAnyPort }) };
-  const running = await keepingOutOfGit(stateDirectory, () => cluster.start({ ...options, profile }, { driver }));
-  return { ...running, remove: cleanupOf(running, host) };
 }
 
 /** Returns what the commands say about a cluster that has started. */
@@ -162,15 +110,22 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     backendOf: openBackend,
     env: process.env,
   };
-  const { warnings, fallback } = await checkComponents(spec, host.bundle);
-  printWarnings(host, warnings);
-
-  const savedFile = from === undefined ? undefined : path.resolve(from);
-  const start = { host, stateDirectory, spec, options: { from: savedFile, fallback } };
+  // The manual promises the usual port and three etcd members for a cluster that is not temporary.
+  const profile = temporary
+    ? profiles.create
+    : { ...profiles.library, ...(fields.apiPort === 0 && { hasAnyPort: true as const }) };
+  const request = {
+    cluster: stateDirectory,
+    spec,
+    profile,
+    from: from === undefined ? undefined : path.resolve(from),
+    temporary,
+    reuse: !temporary,
+  };
   try {
-    const running = await (temporary ? startTemporary(start) : startOrReuse(start, fields.apiPort === 0));
-    printWarnings(host, await limitationsOf(running));
-    return await createHandle(running, host);
+    const running = await createCluster(new Clusters(host), { ...request, kubeconfig: false });
+    for (const limitation of await limitationsOf(running)) host.print(advice`Warning: ${limitation}`);
+    return await createHandle({ ...running, remove: running.remove ?? cleanupOf(running, host) }, host);
   } catch (err) {
     throw rewordForLibrary(err, stateDirectory);
   }

@@ -13,7 +13,7 @@ import { openBackend } from '../drivers/drivers.ts';
 import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { ownInstallation } from '../../host/package-directory.ts';
-import { NamedClusters } from '../clusters.ts';
+import { Clusters } from '../clusters.ts';
 
 /** A shell waits with little memory. In the background it is no descendant of the owner, whose tree an IDE may kill. */
 const waitInBackground = '(read -r line || exec "$@") <&3 &';
@@ -48,10 +48,10 @@ export async function runReaper(stateDirectory: string, owner: string): Promise<
   if ((await text(process.stdin)) !== '') return;
   const print = (): void => undefined;
   const host = { ...ownInstallation(), backendOf: openBackend, env: process.env, progress: new Progress(print), print };
-  const clusters = new NamedClusters(host, path.dirname(stateDirectory));
+  const clusters = new Clusters(host);
   for (let attempt = 1; ; attempt++) {
     try {
-      await clusters.deleteIfOwned(path.basename(stateDirectory), owner);
+      await clusters.deleteIfOwned(stateDirectory, owner);
       return;
     } catch (err) {
       // The commands that the owner has started may still be writing to the directory.

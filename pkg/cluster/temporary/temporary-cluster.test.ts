@@ -8,9 +8,16 @@ import { fakeBackend, quietHost, startedCluster } from '../testing/fake-backend.
 import { currentOwner } from './cluster-owner.ts';
 import { clustersDirectory } from '../home-directories.ts';
 import { withContext } from '../contexts/kubeconfig-text.ts';
-import { NamedClusters } from '../clusters.ts';
+import { Clusters } from '../clusters.ts';
 import { startReaper } from './reaper.ts';
-import { createTemporaryCluster, type RemovableCluster } from './temporary-cluster.ts';
+import type { RemovableCluster } from './temporary-cluster.ts';
+import { createUnchecked } from '../testing/create-unchecked.ts';
+import { must } from '../../base/assert.ts';
+import type { ClusterOwner } from '../../cluster-model/state/formats.ts';
+import { LocalCluster } from '../cluster.ts';
+import { selectCluster } from '../select.ts';
+import { ClusterDirectories } from '../directories.ts';
+import { temporaryClusterName } from './temporary-name.ts';
 
 jest.mock('./reaper.ts', () => ({ startReaper: jest.fn() }));
 jest.mock('../../rootfs/shared-cache.ts', () => ({ hasSharedBuild: jest.fn() }));
@@ -20,7 +27,7 @@ const dismissReaper = jest.fn();
 const states = new Map<string, 'running' | 'stopped'>();
 let home: string;
 let host: ClusterHost;
-let clusters: NamedClusters;
+let clusters: Clusters;
 let notReady: readonly string[] | undefined;
 let builds: number;
 let isBuilt: boolean;
@@ -41,13 +48,19 @@ function backend(context: BackendContext): ClusterBackend {
   return { ...fake, check, start: (request) => fake.start(request).then(finish) };
 }
 
-const create = (name: string, kubeconfig?: string): Promise<RemovableCluster> =>
-  createTemporaryCluster(host, clusters.directoryOf(name), spec, { kubeconfig });
+async function create(cluster: string, kubeconfig?: string): Promise<RemovableCluster> {
+  const created = await createUnchecked(clusters, cluster, spec, { kubeconfig, temporary: true });
+  return { ...created, remove: must(created.remove, 'a temporary cluster can be removed') };
+}
+
+function createOwned(name: string, owner: ClusterOwner): Promise<unknown> {
+  return new LocalCluster(clusters.directoryOf(name), host).start({ owner }, spec);
+}
 
 beforeEach(() => {
   home = temporaryDirectory('temporary-clusters-');
   host = quietHost(backend, { env: { HOME: home } });
-  clusters = new NamedClusters(host);
+  clusters = new Clusters(host);
   notReady = undefined;
   builds = 0;
   isBuilt = false;
@@ -78,9 +91,23 @@ test('a context is added to an explicit kubeconfig, and removed with the cluster
 
 test('a command without a name does not select a temporary cluster', async () => {
   await create('a');
-  expect(clusters.impliedName()).toBe('default');
-  await clusters.create('dev', spec, { kubeconfig: path.join(home, 'kubeconfig') });
-  expect(clusters.impliedName()).toBe('dev');
+  expect(selectCluster(clusters).name).toBe('default');
+  await createUnchecked(clusters, 'dev', spec, { kubeconfig: path.join(home, 'kubeconfig') });
+  expect(selectCluster(clusters).name).toBe('dev');
+});
+
+test.each([false, true])('the kubeconfig of a temporary cluster selects it (losesData: %s)', async (losesData) => {
+  await createUnchecked(clusters, 'dev', spec);
+  const select = (KUBECONFIG: string): string =>
+    selectCluster(new ClusterDirectories({ ...host.env, KUBECONFIG }), { losesData }).stateDirectory;
+  for (const parent of [clusters.root, path.join(home, 'elsewhere')]) {
+    const copy = path.join(home, 'copy');
+    const { stateDirectory, remove } = await create(path.join(parent, temporaryClusterName()), copy);
+    expect(select(kubeconfigOf(stateDirectory))).toBe(stateDirectory);
+    if (parent === clusters.root) expect(select(copy)).toBe(stateDirectory);
+    await remove();
+    expect(select(kubeconfigOf(stateDirectory))).toBe(stateDirectory);
+  }
 });
 
 test('a cluster whose workloads do not recover is deleted', async () => {
@@ -92,7 +119,7 @@ test('a cluster whose workloads do not recover is deleted', async () => {
 test('an ordinary cluster of the same name is never deleted', async () => {
   const { remove } = await create('a');
   await clusters.delete('a');
-  await clusters.create('a', spec);
+  await createUnchecked(clusters, 'a', spec);
   await remove();
   await expect(create('a')).rejects.toThrow('already exists');
   expect(clusters.names()).toEqual(['a']);
@@ -100,9 +127,9 @@ test('an ordinary cluster of the same name is never deleted', async () => {
 
 test('a new cluster deletes those whose owners have exited, but not those of another host', async () => {
   const exited = { ...currentOwner(), process: `${process.pid}-beforereboot` };
-  await clusters.create('abandoned', spec, { owner: exited });
-  await clusters.create('elsewhere', spec, { owner: { ...exited, scope: 'another host' } });
-  await clusters.create('in-use', spec, { owner: currentOwner() });
+  await createOwned('abandoned', exited);
+  await createOwned('elsewhere', { ...exited, scope: 'another host' });
+  await createOwned('in-use', currentOwner());
   await create('new');
   expect(clusters.names()).toEqual(['elsewhere', 'in-use', 'new']);
 });

@@ -1,21 +1,17 @@
-/** A temporary cluster is a named cluster that ends with the process that has created it. */
-import { randomBytes } from 'node:crypto';
+/** A temporary cluster ends with the process that has created it. */
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
-import { driverTraits, type DriverName } from '../../cluster-model/contracts/driver-features.ts';
+import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
 import type { StopOptions } from '../../cluster-model/contracts/node.ts';
 import type { RunningCluster } from '../cluster.ts';
 import { hasSharedBuild } from '../../rootfs/shared-cache.ts';
 import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import { withClusterLock } from '../../cluster-model/state/cluster-lock.ts';
 import { currentOwner } from './cluster-owner.ts';
-import { NamedClusters, type CreateOptions } from '../clusters.ts';
+import { Clusters } from '../clusters.ts';
 import { startReaper } from './reaper.ts';
-
-export function temporaryClusterName(): string {
-  return `temporary-${randomBytes(4).toString('hex')}`;
-}
+import type { ClusterOwner } from '../../cluster-model/state/formats.ts';
 
 export interface RemovableCluster extends RunningCluster {
   /** Deletes the cluster. It can be called more than once. */
@@ -35,29 +31,26 @@ async function afterFirstBuild(
   return (await withClusterLock(lockDirectory, onWait, createUnlessBuilt, { signal: host.signal })) ?? create();
 }
 
-/** Creates a cluster that is deleted when this process ends. Its name is that of its directory. */
-export async function createTemporaryCluster(
-  host: ClusterHost,
+/** Runs `start` for a cluster that is deleted when this process ends. */
+export async function asTemporary(
+  clusters: Clusters,
   stateDirectory: string,
-  spec: ClusterSpec & { readonly driver: DriverName },
-  options: Pick<CreateOptions, 'from' | 'fallback' | 'kubeconfig'>,
+  { driver }: ClusterSpec,
+  start: (owner: ClusterOwner) => Promise<RunningCluster>,
 ): Promise<RemovableCluster> {
-  const { dir: parentDirectory, base: name } = path.parse(stateDirectory);
-  const clusters = new NamedClusters(host, parentDirectory);
-  await clusters.deleteAbandoned();
-  clusters.checkFree(name);
-
+  const { host } = clusters;
   const owner = currentOwner();
   const dismissReaper = await startReaper(host, stateDirectory, owner.process);
   const remove = async (stopOptions?: StopOptions): Promise<void> => {
-    const uninterrupted = new NamedClusters({ ...host, signal: new AbortController().signal }, parentDirectory);
-    await uninterrupted.deleteIfOwned(name, owner.process, stopOptions);
+    const uninterrupted = new Clusters({ ...host, signal: new AbortController().signal }, clusters.root);
+    await uninterrupted.deleteIfOwned(stateDirectory, owner.process, stopOptions);
     dismissReaper();
   };
-  const create = (): Promise<RunningCluster> => clusters.create(name, spec, { ...options, owner });
+  const create = (): Promise<RunningCluster> => start(owner);
   try {
-    const usesSharedBuild = driverTraits[spec.driver].isSelfContained;
-    return { ...(await (usesSharedBuild ? afterFirstBuild(host, parentDirectory, create) : create())), remove };
+    const usesSharedBuild = driver !== undefined && driverTraits[driver].isSelfContained;
+    const running = await (usesSharedBuild ? afterFirstBuild(host, path.dirname(stateDirectory), create) : create());
+    return { ...running, remove };
   } catch (err) {
     // An ordinary cluster would stay if only its workloads had failed.
     await remove({ force: true }).catch((cause: unknown) => host.print(`Warning: ${errorMessage(cause)}`));

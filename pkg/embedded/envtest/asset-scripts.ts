@@ -37,7 +37,7 @@ setInterval(() => {
 /** Returns the lines of a batch file that start the API server, with the controllers in %controllers%. */
 function windowsServerLines(program: string, kubernetesVersion: KubernetesVersion | undefined): readonly string[] {
   if (kubernetesVersion === undefined) {
-    return [`${program} envtest-assets choose-and-serve ${defaultKubernetesVersion} "%controllers%" %*`];
+    return [`${program} envtest-assets check-and-serve ${defaultKubernetesVersion} "%controllers%" %*`];
   }
   const args = [...emulatedVersionFlags(kubernetesVersion), '%*'].join(' ');
   return [
@@ -69,10 +69,10 @@ function windowsScripts({ node, start, controllers, kubernetesVersion }: AssetPa
 /** Returns the lines that set $version. Only a test that passes gates or APIs pays for another process. */
 function versionLines({ node, start, kubernetesVersion }: AssetParts): readonly string[] {
   if (kubernetesVersion !== undefined) return [`version=${kubernetesVersion}`];
-  const choose = `${shellQuote(node)} ${shellQuote(start)} envtest-assets choose-version "$version" "$@"`;
+  const check = `${shellQuote(node)} ${shellQuote(start)} envtest-assets check-flags "$version" "$@"`;
   return [
     `version=${defaultKubernetesVersion}`,
-    `case "$*" in *--feature-gates* | *--runtime-config*) version=$(${choose}) ;; esac`,
+    `case "$*" in *--feature-gates* | *--runtime-config*) ${check} || exit ;; esac`,
   ];
 }
 

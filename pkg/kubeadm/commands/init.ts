@@ -18,7 +18,7 @@ import type { Invocation } from './invocation.ts';
 import { configDocuments, given, GivenOptions } from './config-source.ts';
 import type { OptionName } from './options.ts';
 import { phaseOf } from './phase-arguments.ts';
-import { clock, hostDefaults, printLine, printWarning, random, runContext } from './environment.ts';
+import { clock, hostDefaults, printLine, random, runContext } from './environment.ts';
 
 function gateValue(name: string, text: string): boolean {
   if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true;
@@ -84,7 +84,6 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
     configDocuments(invocation, 'InitConfiguration', initDocuments),
     hostDefaults(before?.secrets.token),
   );
-  if (settings.notice !== undefined) printWarning(`[config] WARNING: ${settings.notice}`);
   const { init } = settings;
   // An add-on that init skipped can be installed later with the same file.
   const skipped = only?.startsWith('addon') ? [] : skippedPhases(options, settings);

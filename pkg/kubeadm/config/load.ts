@@ -1,4 +1,4 @@
-import { chooseVersion, type VersionChoice } from '../../api/features/fallback-version.ts';
+import { rejectRemovedSettings } from '../../api/features/removed-settings.ts';
 import { gitVersionOf, unrecordedVersion } from '../../base/kubernetes-version.ts';
 import { objectOrEmpty, type JsonObject } from '../../base/json.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
@@ -31,8 +31,6 @@ export interface InitSettings {
   readonly kubelet: JsonObject;
   /** KubeProxyConfiguration fields that override kubeadm's defaults. */
   readonly proxy: JsonObject;
-  /** Says why a configuration without a version does not get the default. */
-  readonly notice?: string | undefined;
 }
 
 function fieldsOf(documents: readonly ConfigDocument[], kind: string): JsonObject | undefined {
@@ -52,8 +50,8 @@ export function rejectOldApi(
   );
 }
 
-/** Returns the version for a configuration that leaves it to kubeadm. `cluster` has the default version. */
-function versionFor(documents: readonly ConfigDocument[], cluster: ClusterConfiguration): VersionChoice {
+/** Names the version that a configuration needs, if it leaves that to kubeadm. `cluster` has the default version. */
+function requireDefaultVersion(documents: readonly ConfigDocument[], cluster: ClusterConfiguration): void {
   const componentGates = ['KubeletConfiguration', 'KubeProxyConfiguration'].flatMap((kind) =>
     Object.entries(objectOrEmpty(fieldsOf(documents, kind)?.['featureGates'])),
   );
@@ -61,10 +59,12 @@ function versionFor(documents: readonly ConfigDocument[], cluster: ClusterConfig
     ...[cluster.apiServer, cluster.controllerManager, cluster.scheduler].flatMap((pod) => pod?.extraArgs ?? []),
     ...componentGates.map(([name, isOn]) => ({ name: 'feature-gates', value: `${name}=${isOn === true}` })),
   ];
-  return chooseVersion(versionOf(cluster), flags, (version) => {
+  const check = (version: KubernetesVersion): void => {
     rejectOldApi(documents, version);
     throwFieldErrors(checkCluster({ ...cluster, kubernetesVersion: gitVersionOf(version) }));
-  });
+  };
+  const selection = (version: KubernetesVersion): string => `"kubernetesVersion: ${gitVersionOf(version)}"`;
+  rejectRemovedSettings({ flags, check, selection }, versionOf(cluster));
 }
 
 export function initSettings(given: readonly ConfigDocument[], hostValues: HostDefaults): InitSettings {
@@ -80,9 +80,8 @@ export function initSettings(given: readonly ConfigDocument[], hostValues: HostD
   const defaulted = completeCluster(cluster ?? {}, completeInitConfiguration.localAPIEndpoint.bindPort);
   const isVersionOpen = isDefaultLabel(String(cluster?.['kubernetesVersion'] ?? ''));
   const hostVersion = isVersionOpen ? hostValues.kubernetesVersion : undefined;
-  const requested = { ...defaulted, kubernetesVersion: resolveVersion(hostVersion ?? defaulted.kubernetesVersion) };
-  const choice = isVersionOpen ? versionFor(given, requested) : undefined;
-  const complete = choice === undefined ? requested : { ...requested, kubernetesVersion: gitVersionOf(choice.version) };
+  const complete = { ...defaulted, kubernetesVersion: resolveVersion(hostVersion ?? defaulted.kubernetesVersion) };
+  if (isVersionOpen) requireDefaultVersion(given, complete);
   rejectOldApi(given, versionOf(complete));
   throwFieldErrors([...checkInit(completeInitConfiguration), ...checkCluster(complete)]);
   return {
@@ -90,7 +89,6 @@ export function initSettings(given: readonly ConfigDocument[], hostValues: HostD
     cluster: complete,
     kubelet: fieldsOf(documents, 'KubeletConfiguration') ?? {},
     proxy: fieldsOf(documents, 'KubeProxyConfiguration') ?? {},
-    notice: choice?.notice,
   };
 }
 

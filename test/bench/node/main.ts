@@ -46,14 +46,21 @@ function row(what: string, kubelet: readonly number[], runtime: readonly number[
   write(`${what.padEnd(44)}${cells.map((cell) => cell.padStart(10)).join('')}\n`);
 }
 
-function cluster(command: 'up' | 'down'): void {
+function cluster(command: 'create' | 'delete'): void {
   const port = process.env['PORT'];
-  const flags = command === 'up' ? ['--workers=1', ...(port === undefined ? [] : [`--api-port=${port}`])] : [];
-  const { status } = spawnSync(process.execPath, ['dist/coxswain/start.cjs', 'cluster', command, ...flags], {
-    cwd: repository,
-    stdio: 'inherit',
-  });
-  if (status !== 0) throw new Error(`"coxswain cluster ${command}" failed`);
+  const flags =
+    command === 'create'
+      ? ['--reuse', '--preset=tutorial', '--workers=1', ...(port === undefined ? [] : [`--api-port=${port}`])]
+      : [];
+  const { status } = spawnSync(
+    process.execPath,
+    ['dist/coxswain/start.cjs', command, '--state-dir=.coxswain', ...flags],
+    {
+      cwd: repository,
+      stdio: 'inherit',
+    },
+  );
+  if (status !== 0) throw new Error(`"coxswain ${command}" failed`);
 }
 
 async function compareStarts(pods: BenchPods, copies: RuntimeCopies, use: () => ProcessUse): Promise<void> {
@@ -95,7 +102,7 @@ async function measureRest(what: string, use: () => ProcessUse): Promise<void> {
 
 async function main(): Promise<void> {
   const isOwn = !isClusterUp();
-  if (isOwn) cluster('up');
+  if (isOwn) cluster('create');
   const pods = new BenchPods(kubeconfig, node, image);
   try {
     const use = kubeletUse(node);
@@ -118,7 +125,7 @@ async function main(): Promise<void> {
     await pods.delete([...names, 'original']);
   } finally {
     pods.close();
-    if (isOwn) cluster('down');
+    if (isOwn) cluster('delete');
   }
 }
 

@@ -15,7 +15,7 @@ import { StartupMeter } from './meter.ts';
 export const createCommands = {
   create: ['create', 'bench'],
   kind: ['kind', 'create', 'cluster', '--name=bench'],
-  up: ['cluster', 'up'],
+  up: ['create', '--preset=tutorial', '--state-dir=.coxswain'],
 } as const;
 export type StartCommand = keyof typeof createCommands;
 
@@ -99,15 +99,20 @@ export class MeasuredCluster implements Contender {
 
   /** Builds the images unless the cache has them. */
   async warmCache(): Promise<void> {
-    await this.#run(['internal', 'build-images']);
+    // A checkout of an earlier release has another name for this command.
+    await this.#run(['internal', 'build-images']).catch(() => this.#run(['cluster', 'images']));
+  }
+
+  get #selection(): string {
+    return this.#isNamed ? '--name=bench' : '--state-dir=.coxswain';
   }
 
   async save(file: string): Promise<void> {
-    await this.#run(this.#isNamed ? ['save', 'bench', file] : ['cluster', 'save', file]);
+    await this.#run(['save', this.#selection, file]);
   }
 
   async delete(): Promise<void> {
-    await this.#run(this.#isNamed ? ['delete', 'bench'] : ['cluster', 'down']);
+    await this.#run(['delete', this.#selection]);
   }
 
   async close(): Promise<void> {

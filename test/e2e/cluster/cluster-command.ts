@@ -3,16 +3,16 @@ import path from 'node:path';
 import { runCommand } from '../../../pkg/host/run-command.ts';
 import { repository, stateDirectory } from './cluster.ts';
 
-/** Runs `coxswain cluster`, and returns its output and exit code. */
+/** Runs `coxswain`, and returns its output and exit code. */
 export function cluster(...words: readonly string[]): readonly [text: string, status: number | null] {
   const program = path.join(repository, 'dist/coxswain.cjs');
-  const { stdout, stderr, status } = spawnSync(process.execPath, [program, 'cluster', ...words], { encoding: 'utf8' });
+  const { stdout, stderr, status } = spawnSync(process.execPath, [program, ...words], { encoding: 'utf8' });
   return [stdout + stderr, status];
 }
 
 export function must(...words: readonly string[]): string {
   const [text, status] = cluster(...words);
-  if (status !== 0) throw new Error(`"cluster ${words.join(' ')}" exited with code ${status}: ${text}`);
+  if (status !== 0) throw new Error(`"coxswain ${words.join(' ')}" exited with code ${status}: ${text}`);
   return text;
 }
 

@@ -24,17 +24,20 @@ export const driver = new NamespaceDriver({
   spec: new LocalCluster(stateDirectory, quietHost(openBackend), requested).spec,
 });
 
-/** Runs `coxswain cluster`. Throws with its full error output if it fails. */
+/** The command of `make up`. */
+export const up = ['create', '--reuse', '--preset=tutorial'] as const;
+
+/** Does what `make up` or `make down` does. Throws with its full error output if it fails. */
 export function runCluster(command: 'up' | 'down', ...flags: readonly string[]): void {
-  const selection = [`--state-dir=${stateDirectory}`, `--api-port=${driver.hostPort}`];
-  const args = ['dist/coxswain.cjs', 'cluster', command, ...selection, ...flags];
+  const words = command === 'up' ? [...up, `--api-port=${driver.hostPort}`] : ['delete'];
+  const args = ['dist/coxswain.cjs', ...words, `--state-dir=${stateDirectory}`, ...flags];
   const { status, signal, stderr } = spawnSync(process.execPath, args, {
     cwd: repository,
     stdio: ['ignore', 'inherit', 'pipe'],
     encoding: 'utf8',
   });
   process.stderr.write(stderr);
-  if (status !== 0) throw new Error(`"coxswain cluster ${command}" exited with code ${status ?? signal}: ${stderr}`);
+  if (status !== 0) throw new Error(`"coxswain ${words[0]}" exited with code ${status ?? signal}: ${stderr}`);
 }
 
 export function clusterNode(name: string): NamespaceNode {

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import { sandboxPid, nodePids } from '../../../pkg/host/sandbox-process.ts';
-import { eventually, repository } from './cluster.ts';
+import { eventually, repository, up as upCommand } from './cluster.ts';
 import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
 
 // A separate cluster, which reuses the shared cluster's images.
@@ -79,12 +79,13 @@ function host(): Readonly<Record<string, readonly string[]>> {
   };
 }
 
-const cluster = (command: string, flags = ['--uplink']): readonly string[] => [
+const cluster = (command: string, flags = ['--offline=false']): readonly string[] => [
   ...onHost(process.execPath, path.join(repository, 'dist/coxswain.cjs')),
-  ...['cluster', command, `--state-dir=${stateDirectory}`, `--api-port=${port}`, '--workers=1', ...flags],
+  ...(command === 'up' ? [...upCommand, `--api-port=${port}`, '--workers=1', ...flags] : [command]),
+  `--state-dir=${stateDirectory}`,
 ];
 
-/** Kills "cluster up" once `reached` is true, as a closed terminal or the OOM killer would. */
+/** Kills the command of "make up" once `reached` is true, as a closed terminal or the OOM killer would. */
 async function upAndKill(reached: () => boolean): Promise<void> {
   const command = spawn('nsenter', cluster('up'), { stdio: 'ignore', detached: true });
   commandPids.push(command.pid);
@@ -106,7 +107,7 @@ test('"up", "status" and "down" leave nothing on the host', () => {
   expect(run('up')).toEqual([0, '']);
   expect(host()['cgroups']).not.toEqual([]);
   expect(run('status')).toEqual([0, '']);
-  expect(run('down')).toEqual([0, '']);
+  expect(run('delete')).toEqual([0, '']);
   expect(host()).toEqual(before);
 }, 400_000);
 
@@ -121,7 +122,7 @@ test.each([
       .nodes()
       .find(({ name }) => name === nodeName)
       ?.powerOff();
-  const { status, stderr } = spawnSync('nsenter', cluster('down'), options);
+  const { status, stderr } = spawnSync('nsenter', cluster('delete'), options);
   expect([status, stderr]).toEqual([0, '']);
   expect(sandboxPid(root)).toBeUndefined();
   expect(readdirSync(stateDirectory).sort()).toEqual(['bin', 'cache', 'kubeconfig']);
@@ -159,5 +160,5 @@ test('"up" repairs a damaged cluster and keeps its data', async () => {
   expect(unrelated.exitCode ?? unrelated.signalCode).toBeNull();
   unrelated.kill();
   expect(kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
-  spawnSync('nsenter', cluster('down'));
+  spawnSync('nsenter', cluster('delete'));
 }, 600_000);

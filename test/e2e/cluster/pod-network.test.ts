@@ -70,7 +70,7 @@ function manifest(nodes: readonly NodeRow[], image: string): string {
 
 beforeAll(() => {
   runCluster('down');
-  runCluster('up', '--workers=1', '--skip-phases=addon/node-network', '--pod-network-cidr=10.244.0.0/16');
+  runCluster('up', '--workers=1', '--disable=node-network', '--pod-network-cidr=10.244.0.0/16');
 }, 300_000);
 
 afterAll(() => {

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { startCluster } from '../../../pkg/cluster/library/start-cluster.ts';
-import { driver, eventually, stateDirectory } from './cluster.ts';
+import { driver, eventually, stateDirectory, up } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
 import { useCluster } from './use-cluster.ts';
 
@@ -64,7 +64,7 @@ const restarts = (): Promise<string> =>
 
 beforeAll(async () => {
   withImages(state);
-  must('up', '--quick', '--workers=1', `--state-dir=${state}`, `--api-port=${port}`);
+  must(...up, '--quick', '--workers=1', `--state-dir=${state}`, `--api-port=${port}`);
   const objects = path.join(home, 'objects.yaml');
   writeFileSync(objects, manifest);
   await kubectl('apply', '-f', objects);
@@ -74,7 +74,7 @@ beforeAll(async () => {
 });
 
 afterAll(() => {
-  cluster('down', '--purge', `--state-dir=${state}`);
+  cluster('delete', '--purge', `--state-dir=${state}`);
 });
 
 test('a two-node quick cluster has DNS, Services across nodes, and load balancers', async () => {
@@ -91,7 +91,7 @@ test('each node writes with its own identity', () => {
   for (const node of ['m-k8s', 'w1-k8s'])
     expect(
       must(
-        ...['exec', `--state-dir=${state}`, '--', node, 'coxswain', 'kubectl'],
+        ...['shell', `--state-dir=${state}`, node, '--', 'coxswain', 'kubectl'],
         ...['--kubeconfig=/etc/kubernetes/kubelet.conf', 'auth', 'whoami'],
       ),
     ).toContain(`system:node:${node}`);
@@ -128,7 +128,7 @@ test('objects, volumes and credentials survive a stop and a start', async () => 
   copyFileSync(path.join(state, 'kubeconfig'), credentials);
   await kubectl('create', 'configmap', 'late', '--from-literal=a=b');
   must('stop', `--state-dir=${state}`);
-  must('up', `--state-dir=${state}`);
+  must(...up, `--state-dir=${state}`);
   const former = kubectlOf(path.dirname(credentials));
   expect(await former('get', 'configmap', 'late', '-o', 'jsonpath={.data.a}')).toBe('b');
   expect(await inKeeper('cat /data/file')).toBe('first\n');
@@ -141,7 +141,7 @@ test('after its process is killed, a new one resumes from the saved state, and p
   const written = path.join(state, 'sandbox/nodes/m-k8s/var-lib/coxswain/state.tar');
   const objects = () => gunzipSync(execFileSync('tar', ['-xOf', written, 'objects.json.gz'], { maxBuffer: 2 ** 26 }));
   await eventually('the ConfigMap is on the disk', async () => objects().includes('"name":"kept"'), Boolean);
-  must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'pkill', '-KILL', '-x', 'single-node');
+  must('shell', `--state-dir=${state}`, 'm-k8s', '--', 'pkill', '-KILL', '-x', 'single-node');
   await eventually(
     'the objects are back, and both nodes are ready',
     () =>
@@ -155,13 +155,13 @@ test('after its process is killed, a new one resumes from the saved state, and p
   );
   expect(await restarts()).toBe(before);
   await webResponds();
-  expect(must('up', `--state-dir=${state}`)).toMatch(/up in/);
+  expect(must(...up, `--state-dir=${state}`)).toMatch(/is ready/);
 });
 
 test('a snapshot restores the cluster, and so does a reset', async () => {
   must('save', file, `--state-dir=${state}`);
-  must('down', `--state-dir=${state}`);
-  must('up', `--from=${file}`, `--state-dir=${state}`, `--api-port=${port}`);
+  must('delete', `--state-dir=${state}`);
+  must(...up, `--from=${file}`, `--state-dir=${state}`, `--api-port=${port}`);
   await webResponds();
   await inKeeper('echo changed > /data/file');
   await kubectl('delete', 'configmap', 'kept');
@@ -183,7 +183,7 @@ test('the library starts a cluster from a snapshot, and disposes of it', async (
 });
 
 test('a cluster cannot be converted between kubeadm and quick', () => {
-  expect(cluster('up', '--quick', `--state-dir=${stateDirectory}`)).toEqual([
+  expect(cluster(...up, '--quick', `--state-dir=${stateDirectory}`)).toEqual([
     expect.stringContaining('the existing cluster is not a quick cluster'),
     1,
   ]);
@@ -191,7 +191,7 @@ test('a cluster cannot be converted between kubeadm and quick', () => {
     expect.stringContaining('a quick cluster cannot be upgraded'),
     1,
   ]);
-  expect(cluster('up', '--quick', '--all-in-one')).toEqual([
+  expect(cluster(...up, '--quick', '--all-in-one')).toEqual([
     expect.stringContaining('a quick cluster does not support this'),
     2,
   ]);

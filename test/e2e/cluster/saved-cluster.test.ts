@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { apply, driver, eventually, kubectl, readyPods, stateDirectory } from './cluster.ts';
+import { apply, driver, eventually, kubectl, readyPods, stateDirectory, up } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
 import { loadImage } from './load-image.ts';
 import { useCluster } from './use-cluster.ts';
@@ -60,11 +60,11 @@ beforeAll(async () => {
   saveOutput = must('save', file, `--state-dir=${stateDirectory}`);
   await kubectl('-n', namespace, 'patch', 'configmap', 'words', '-p', '{"data":{"greeting":"changed"}}');
   await kubectl('-n', namespace, ...inPod('echo changed > /data/file'));
-  must('up', `--from=${file}`, `--state-dir=${other}`, `--api-port=${port}`);
+  must(...up, `--from=${file}`, `--state-dir=${other}`, `--api-port=${port}`);
 });
 
 afterAll(async () => {
-  cluster('down', '--purge', `--state-dir=${other}`);
+  cluster('delete', '--purge', `--state-dir=${other}`);
   await kubectl('delete', 'namespace', namespace, '--wait=false');
 });
 
@@ -94,7 +94,7 @@ test('an image that no pod used when the cluster was saved is available after th
 
 test('opening the same snapshot twice keeps later changes, and a reset discards them', async () => {
   await there('patch', 'configmap', 'words', '-p', '{"data":{"greeting":"mine"}}');
-  expect(must('up', `--from=${file}`, `--state-dir=${other}`)).toContain('keeping its changes');
+  expect(must(...up, `--from=${file}`, `--state-dir=${other}`)).toContain('keeping its changes');
   expect(await there(...greeting)).toBe('mine');
   must('reset', `--state-dir=${other}`);
   expect(await there(...greeting)).toBe('saved');
@@ -102,11 +102,11 @@ test('opening the same snapshot twice keeps later changes, and a reset discards 
 
 test("workers join and leave a running cluster, unless they hold a volume's data", async () => {
   const nodes = async (): Promise<readonly string[]> => (await there('get', 'nodes', '-o', 'name')).trim().split('\n');
-  must('up', '--workers=3', `--state-dir=${other}`);
+  must(...up, '--workers=3', `--state-dir=${other}`);
   expect(await nodes()).toContain('node/w3-k8s');
-  must('up', '--workers=2', `--state-dir=${other}`);
+  must(...up, '--workers=2', `--state-dir=${other}`);
   expect(await nodes()).toEqual(['node/m-k8s', 'node/w1-k8s', 'node/w2-k8s']);
-  const [text, status] = cluster('up', '--workers=0', `--state-dir=${other}`);
+  const [text, status] = cluster(...up, '--workers=0', `--state-dir=${other}`);
   expect([text, status]).toEqual([expect.stringMatching(/it stores the data of .*saved\/data/), 1]);
 });
 
@@ -114,8 +114,11 @@ test('an invalid or truncated snapshot is rejected and leaves nothing behind', (
   const [half, fresh] = [path.join(home, 'half.tar'), path.join(home, 'fresh')];
   const whole = readFileSync(file);
   writeFileSync(half, whole.subarray(0, whole.length / 2));
-  expect(cluster('up', `--from=${half}`, `--state-dir=${fresh}`)).toEqual([expect.stringContaining('is truncated'), 1]);
-  expect(cluster('up', `--from=${file}`, `--state-dir=${stateDirectory}`)).toEqual([
+  expect(cluster(...up, `--from=${half}`, `--state-dir=${fresh}`)).toEqual([
+    expect.stringContaining('is truncated'),
+    1,
+  ]);
+  expect(cluster(...up, `--from=${file}`, `--state-dir=${stateDirectory}`)).toEqual([
     expect.stringContaining('there is another cluster'),
     1,
   ]);

@@ -33,7 +33,7 @@ export default function tearDown(): void {
   const file = path.join(stateDirectory, 'sandbox', 'cgroup');
   const cgroup = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
   const port = driver.hostPort;
-  const args = ['dist/coxswain.cjs', 'cluster', 'down', `--state-dir=${stateDirectory}`];
+  const args = ['dist/coxswain.cjs', 'delete', `--state-dir=${stateDirectory}`];
   const { status } = spawnSync(process.execPath, args, {
     cwd: repository,
     stdio: 'inherit',

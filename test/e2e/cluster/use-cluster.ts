@@ -39,7 +39,7 @@ function selectLegacyIptables(node: string): void {
 export function recreateCluster(): void {
   const runtime = `--runtime=${process.env['RUNTIME'] ?? 'containerd'}`;
   recordCondition('damaged');
-  runCluster('down', runtime);
+  runCluster('down');
   selectLegacyIptables('w1-k8s');
   runCluster('up', runtime);
   recordCondition('new');

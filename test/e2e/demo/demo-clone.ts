@@ -30,7 +30,7 @@ export function useDemoClone(name: string): DemoClone {
 
   async function removeClone(): Promise<void> {
     for (const stateDirectory of [copy, original].filter(existsSync)) {
-      await coxswain('cluster', 'down', '--purge', `--state-dir=${stateDirectory}`);
+      await coxswain('delete', '--purge', `--state-dir=${stateDirectory}`);
     }
     rmSync(clone, { recursive: true, force: true });
   }

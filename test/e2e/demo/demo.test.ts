@@ -45,7 +45,7 @@ test('"make fork" starts an independent copy with the same pods and images', asy
   await waitForOutput(copy, 'exec loaded -- /bin/busybox cat /text', 'loaded');
   expect(await mustRun('git', ['-C', repository, 'ls-files', '--others', '--exclude-standard', copy])).toBe('');
   await kubectl(copy, 'delete service nginx-deployment');
-  await coxswain('cluster', 'down', '--purge', `--state-dir=${copy}`);
+  await coxswain('delete', '--purge', `--state-dir=${copy}`);
   expect(await kubectl(original, 'get services -o name')).toContain('service/nginx-deployment');
 });
 

@@ -33,8 +33,8 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   const copy = path.join(directory, 'copy');
-  if (existsSync(copy)) await mustRun(process.execPath, [cli, 'cluster', 'down', `--state-dir=${copy}`]);
-  await coxswain('cluster', 'down');
+  if (existsSync(copy)) await mustRun(process.execPath, [cli, 'delete', `--state-dir=${copy}`]);
+  await coxswain('delete');
   await removeTree(directory);
 });
 
@@ -78,7 +78,7 @@ test.each([
 ])('%s changes its Kubernetes version without restarting containers', async (name, format) => {
   const [port = 0] = await freePorts(1);
   const from = path.join(project, 'test/repository/releases/stores/29933703', name);
-  await coxswain('cluster', 'up', `--from=${from}`, `--api-port=${port}`, '--offline');
+  await coxswain('create', '--reuse', '--preset=tutorial', `--from=${from}`, `--api-port=${port}`, '--offline');
   expect(await versions()).toEqual(['v1.36.2']);
   const containers = await runningContainers();
   expect(containers).not.toEqual([]);
@@ -97,7 +97,7 @@ test.each([
   expect(await readManifest(file)).toMatchObject({ version: format, kubernetesVersion: '1.37' });
   for (const args of [
     ['upgrade', stateFlag()],
-    ['cluster', 'up', `--from=${file}`, `--state-dir=${directory}/copy`],
+    ['create', '--reuse', '--preset=tutorial', `--from=${file}`, `--state-dir=${directory}/copy`],
   ]) {
     const { code, stderr } = await runCommand(process.execPath, [cli, ...args, '--kubernetes-version=1.36']);
     expect([code, stderr]).toEqual([

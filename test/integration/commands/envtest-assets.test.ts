@@ -148,13 +148,14 @@ test('--help lists the flags that envtest uses to detect versions', () => {
   expect(has('kube-apiserver', 'insecure-port')).toBe(false);
 });
 
-test("the batch file's command runs 1.36 for an API that only that version has", () => {
+test("the batch file's command names the version that an API needs", () => {
   const flags = ['--runtime-config=networking.k8s.io/v1beta1=true', '--help'];
-  const command = [coxswain(), 'envtest-assets', 'choose-and-serve', '1.38', '', ...flags];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
-  expect(status).toBe(0);
-  expect(stderr).toContain('1.36');
-  expect(stdout).toContain('--secure-port');
+  const command = [coxswain(), 'envtest-assets', 'check-and-serve', '1.38', '', ...flags];
+  const { status, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
+  expect(status).toBe(2);
+  expect(stderr).toContain('--kubernetes-version=1.36');
+  const served = spawnSync(process.execPath, [...command.slice(0, -2), '--help'], { encoding: 'utf8' });
+  expect(served.stdout).toContain('--secure-port');
 });
 
 test('envtest starts and stops the assets, and no controller runs by default', async () => {

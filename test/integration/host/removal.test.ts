@@ -14,7 +14,7 @@ import { connectClusterEngine, recordEngine } from '../../../pkg/cluster/drivers
 import { VagrantDriver } from '../../../pkg/cluster/drivers/vagrant/vagrant-driver.ts';
 import { withContext } from '../../../pkg/cluster/contexts/kubeconfig-text.ts';
 import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
-import { NamedClusters } from '../../../pkg/cluster/clusters.ts';
+import { Clusters } from '../../../pkg/cluster/clusters.ts';
 import { startFakeEngine, writeFakeVagrant, type FakeEngine } from '../../../pkg/cluster/testing/fake-providers.ts';
 import { pruneCache } from '../../../pkg/host/removal.ts';
 import { quietHost, startedCluster } from '../../../pkg/cluster/testing/fake-backend.ts';
@@ -22,6 +22,7 @@ import { plannedNodes } from '../../../pkg/cluster-model/settings/resolve.ts';
 import type { ClusterBackend, BackendContext } from '../../../pkg/cluster/drivers/backend.ts';
 import { openBackend } from '../../../pkg/cluster/drivers/drivers.ts';
 import { resetDisks } from '../../../pkg/cluster/saved/open-cluster.ts';
+import { createUnchecked } from '../../../pkg/cluster/testing/create-unchecked.ts';
 
 const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
 const firstSeed = Number(process.env['SEED'] ?? 1);
@@ -181,7 +182,7 @@ test.each(Array.from({ length: seeds }, (_, index) => firstSeed + index))('layou
   const layout = new Layout(seed);
   const driver = layout.pick('namespaces', 'namespaces', 'docker', 'vagrant' as const);
   const command = layout.pick('delete', 'delete', 'purge', 'failed create', 'reset');
-  const clusters = new NamedClusters(hostWith());
+  const clusters = new Clusters(hostWith());
   const [directory, cache] = [clusters.directoryOf('a'), path.join(root, 'cache/coxswain')];
   for (const each of [path.dirname(directory), directory, path.join(directory, 'sandbox'), cache])
     layout.maybeLink(each);
@@ -212,10 +213,10 @@ test.each(Array.from({ length: seeds }, (_, index) => firstSeed + index))('layou
       disturb();
       throw failure;
     });
-    await expect(new NamedClusters(failing).create('a', { driver })).rejects.toBe(failure);
+    await expect(createUnchecked(new Clusters(failing), 'a', { driver })).rejects.toBe(failure);
     if (mounts.length > 0) await run(remove);
   } else {
-    await clusters.create('a', { driver });
+    await createUnchecked(clusters, 'a', { driver });
     disturb();
     if (command === 'reset' && driver === 'namespaces') await run(() => clusters.reset('a'));
     if (command === 'purge') await run(() => new LocalCluster(directory, hostWith()).delete({ purge: true }));
@@ -236,12 +237,11 @@ test.each(Array.from({ length: seeds }, (_, index) => firstSeed + index))('layou
 });
 
 describe('a Docker cluster', () => {
-  const engineFileOf = (clusters: NamedClusters): string =>
-    path.join(clusters.directoryOf('a'), 'coxswain-engine.json');
-  let clusters: NamedClusters;
+  const engineFileOf = (clusters: Clusters): string => path.join(clusters.directoryOf('a'), 'coxswain-engine.json');
+  let clusters: Clusters;
   beforeEach(async () => {
-    clusters = new NamedClusters(hostWith());
-    await clusters.create('a', { driver: 'docker' });
+    clusters = new Clusters(hostWith());
+    await createUnchecked(clusters, 'a', { driver: 'docker' });
     useEngine(1);
   });
 
@@ -274,8 +274,9 @@ describe('a Docker cluster', () => {
 });
 
 describe('a Vagrant cluster', () => {
-  const create = (name: string): Promise<unknown> => new NamedClusters(hostWith()).create(name, { driver: 'vagrant' });
-  const remove = (name: string): Promise<unknown> => new NamedClusters(hostWith()).delete(name);
+  const create = (name: string): Promise<unknown> =>
+    createUnchecked(new Clusters(hostWith()), name, { driver: 'vagrant' });
+  const remove = (name: string): Promise<unknown> => new Clusters(hostWith()).delete(name);
 
   test.each([
     ['the user', () => Promise.resolve(write(vmId('w2-k8s'), 'mine'))],
@@ -318,7 +319,7 @@ describe('a Vagrant cluster', () => {
     await create('a');
     const id = fs.readFileSync(vmId('m-k8s'), 'utf8');
     update();
-    const clusters = new NamedClusters(hostWith());
+    const clusters = new Clusters(hostWith());
     expect(await clusters.list()).toMatchObject([{ nodes: 3 }]);
     expect(fs.readFileSync(`${clusters.directoryOf('a')}/vagrant-ssh-config`, 'utf8')).not.toContain('/package/');
     await clusters.start('a');
@@ -335,7 +336,7 @@ describe('a Vagrant cluster', () => {
     fs.rmSync(shared, { recursive: true });
     fs.renameSync(own, shared);
     const id = fs.readFileSync(vmId('m-k8s'), 'utf8');
-    await new NamedClusters(hostWith()).start('a');
+    await new Clusters(hostWith()).start('a');
     update();
     expect(fs.readFileSync(`${own}/machines/m-k8s/libvirt/id`, 'utf8')).toBe(id);
     write(`${own}/../coxswain-vms.json`, '');
@@ -352,8 +353,8 @@ describe('a Vagrant cluster', () => {
 });
 
 test("a cache that is a link to another cluster's is left to that cluster", async () => {
-  const clusters = new NamedClusters(hostWith());
-  for (const name of ['a', 'b']) await clusters.create(name, { driver: 'namespaces' });
+  const clusters = new Clusters(hostWith());
+  for (const name of ['a', 'b']) await createUnchecked(clusters, name, { driver: 'namespaces' });
   const [own, other] = [`${clusters.directoryOf('a')}/cache`, `${clusters.directoryOf('b')}/cache`];
   fs.rmSync(own, { recursive: true });
   fs.symlinkSync(other, own);

@@ -69,7 +69,7 @@ testAsRoot('in a dev container, create prints the fix and downloads nothing', as
   expect([readdirSync(path.join(home, 'state')), readdirSync(home).includes('cache')]).toEqual([[], false]);
 });
 
-testAsRoot.each(['create', 'cluster up', 'cluster demo --driver=namespaces', 'cluster demo --driver=docker'])(
+testAsRoot.each(['create', 'create --reuse --state-dir=.coxswain', 'demo --driver=namespaces', 'demo --driver=docker'])(
   'without a driver, "%s" fails, and mentions the embedded control plane',
   async (line) => {
     const { code, stdout, stderr } = await coxswain('user no-unshare', ...line.split(' '));
@@ -80,7 +80,7 @@ testAsRoot.each(['create', 'cluster up', 'cluster demo --driver=namespaces', 'cl
 );
 
 testAsRoot('without a driver, the demo shows the cause and the fix, and then uses simulated containers', async () => {
-  const { code, stdout, stderr } = await coxswain('user no-unshare', 'cluster', 'demo');
+  const { code, stdout, stderr } = await coxswain('user no-unshare', 'demo', '--state-dir=.coxswain');
   expect(stderr).toBe('');
   expect(code).toBe(0);
   const lines = stdout.trimEnd().split('\n');

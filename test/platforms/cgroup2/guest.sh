@@ -39,7 +39,10 @@ remove_sandbox() {
   sandbox stop; rm -rf /srv/sandbox; ! ls -d /sys/fs/cgroup/coxswain-lab.*
 }
 # Each attempt resumes the previous one. The guest has one CPU and slow system calls, so a start can time out.
-up() { for _ in 1 2 3; do coxswain cluster up --has-images --workers=0 && return; done; return 1; }
+up() {
+  for _ in 1 2 3; do coxswain create --reuse --preset=tutorial --state-dir=.coxswain --has-images --workers=0 && return; done
+  return 1
+}
 # run_pod NAME RESOURCES: the pod requests no CPU, because the control plane has reserved the only one.
 run_pod() {
   kubectl apply -f - << END
@@ -68,9 +71,9 @@ swapping() {
     kubectl get node -o 'jsonpath={.items[0].status.nodeInfo.swap.capacity}' | grep -qx 26843.... && kubectl delete pod swapping && swapoff /srv/swap
 }
 control_plane_is_heavier() { [ "$(cat /sys/fs/cgroup/coxswain-lab.*/m-k8s/cpu.weight)" = 800 ]; }
-on_node() { coxswain cluster exec m-k8s -- bash -c "$1"; }
+on_node() { coxswain shell --state-dir=.coxswain m-k8s -- bash -c "$1" < /dev/null; }
 restart_kubelet() { on_node 'systemctl restart kubelet && systemctl status kubelet && cat /proc/self/cgroup'; }
-down() { coxswain cluster down && ! ls -d /sys/fs/cgroup/coxswain-lab.*; }
+down() { coxswain delete --state-dir=.coxswain && ! ls -d /sys/fs/cgroup/coxswain-lab.*; }
 
 accept_logins() {
   echo KillUserProcesses=yes >> /etc/systemd/logind.conf
@@ -81,7 +84,7 @@ over_ssh() {
   ssh -i /root/key -o StrictHostKeyChecking=no -o LogLevel=ERROR dev@127.0.0.1 \
     "cd $PWD; COXSWAIN_OFFLINE=1 /srv/bin/node dist/coxswain/start.cjs $*"
 }
-as_user() { over_ssh cluster "$@" --state-dir=/srv/dev/state; }
+as_user() { over_ssh "$@" --state-dir=/srv/dev/state; }
 doctor_gives_the_command() {
   systemctl mask --runtime --now polkit.service
   over_ssh doctor --driver=namespaces | tee /dev/stderr | grep 'sudo loginctl enable-linger dev' &&
@@ -119,7 +122,7 @@ reaches_service() {
     kubectl wait pod/client --for='jsonpath={.status.phase}=Succeeded' --timeout=3m
 }
 down_for_user() {
-  as_user down --purge && [ ! -e /srv/dev/state/sandbox ] || return 1
+  as_user delete --purge && [ ! -e /srv/dev/state/sandbox ] || return 1
   for _ in $(seq 100); do [ -n "$(find /sys/fs/cgroup -name 'coxswain-lab.*')" ] || return 0; sleep 0.1; done
   return 1
 }
@@ -133,13 +136,13 @@ if [ -d /run/systemd/system ] && [ "$parts" != scripts ]; then
   export KUBECONFIG=/srv/dev/state/kubeconfig
   step 'the host accepts logins, and kills what they leave behind' accept_logins
   step 'without polkit, doctor says how to enable lingering' doctor_gives_the_command
-  step 'an ordinary user starts a quick cluster' as_user up --has-images --quick
+  step 'an ordinary user starts a quick cluster' as_user create --reuse --preset=tutorial --has-images --quick
   step 'it outlives the logout' outlives_logout
   step 'the kernel has the memory and CPU limits of a pod' limited_for_user
   step 'a container above its limit is OOMKilled' is_oom_killed
   step 'without br_netfilter, a pod reaches a Service on its node' reaches_service
   step 'the user saves the cluster' as_user save /srv/dev/saved.tar
-  step 'coxswain cluster down leaves no cgroup and no file' down_for_user
+  step 'coxswain delete leaves no cgroup and no file' down_for_user
   export KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
 fi
 if [ "$parts" = rootless ]; then echo 'RESULT ok'; finish; fi
@@ -149,10 +152,10 @@ step 'the control plane has its weight' control_plane_is_heavier
 step 'the node boots again after a power-off' boot_again
 step 'nothing is left behind' remove_sandbox
 if [ "$parts" = scripts ]; then echo 'RESULT ok'; finish; fi
-step 'coxswain cluster up --workers=0' up
+step 'coxswain create --workers=0' up
 step 'a pod of nginx runs, and the kernel has its memory limit' limited
 step 'a service on a node restarts' restart_kubelet
 step 'with swap, a pod gets its share' swapping
-step 'coxswain cluster down leaves no cgroup' down
+step 'coxswain delete leaves no cgroup' down
 echo 'RESULT ok'
 finish

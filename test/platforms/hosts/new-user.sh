@@ -33,7 +33,7 @@ cd coxswain
 take_given
 eval "$install"
 # Runs the command that the output ends with, as a user would paste it.
-try=$(make up | sed -n 's/^up in .*; try: //p')
+try=$(make up | sed -n 's/^Try: //p')
 eval "$try"
 make status
 make stop

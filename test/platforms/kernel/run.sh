@@ -78,7 +78,7 @@ make_home() { # make_home PART...
 # The guest has no registry and no Debian mirror.
 make_engine_files() { # make_engine_files DIR
   mkdir -p "$1/buildkit"
-  node dist/coxswain.cjs cluster node-image
+  node dist/coxswain.cjs node-image
   install -m 644 .coxswain/cache/node.tar "$1/"; rm .coxswain/cache/node.tar
   write_image_archive "$1" .coxswain/cache/rootfs/usr/bin/busybox amd64
   [ -z "$BUILDKIT" ] || cp -a "$BUILDKIT" "$1/buildkit/"

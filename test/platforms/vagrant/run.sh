@@ -43,7 +43,7 @@ start_libvirt() {
 }
 up() {
   in_libvirt env "PATH=$here/from-clone:$PATH" "WINDOWS_CLONE=$clone" \
-    node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"
+    node dist/coxswain.cjs create --reuse --preset=tutorial --driver=vagrant --workers="$workers" --state-dir="$work/state"
 }
 fails_without_kvm() { # the host may have /dev/kvm, so Vagrant gets a /dev without it
   local hide='mount -t tmpfs -o mode=755 dev "$0" && cp -a /dev/{null,urandom,fd,std*} "$0" && mount --move "$0" /dev && exec "$@"'
@@ -101,7 +101,7 @@ step 'Debian package from a clone as Git for Windows writes it' package
 step 'cloud image of Debian 13 with the package' image
 step 'libvirt in a network of its own' start_libvirt
 step 'a host without KVM is rejected with a fix' fails_without_kvm
-step "m-k8s and $workers workers, every node Ready (cluster up)" up
+step "m-k8s and $workers workers, every node Ready (coxswain create)" up
 step 'each node has its address of the host-only network' nodes_have_their_addresses
 step 'the file system fills the 20 GB disk' disk_has_grown
 step 'systemctl status kubelet, journalctl -u kubelet' kubelet_is_a_service

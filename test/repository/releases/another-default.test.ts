@@ -2,9 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { formatAdvice } from '../../../pkg/base/advice.ts';
 import { checkRequestedComponents } from '../../../cmd/cli/check-components.ts';
-import { printVersionForFlags } from '../../../cmd/envtest-assets/choose-version.ts';
+import { checkFlags } from '../../../cmd/envtest-assets/check-flags.ts';
 import { nodeVersion } from '../../../cmd/single-node/node-version.ts';
 import { singleNodeOptions } from '../../../cmd/single-node/options.ts';
 import { readEmulatedVersion } from '../../../pkg/api/features/emulated-version.ts';
@@ -12,11 +11,9 @@ import { emulatedVersionFlags, emulatedVersionIn } from '../../../pkg/base/flags
 import { kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
 import { parseOptions } from '../../../pkg/base/options.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
 import { completeRecord } from '../../../pkg/cluster/migrations/records.ts';
 import { quickFlags, specOfQuickFlags } from '../../../pkg/cluster-model/settings/quick-flags.ts';
 import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
-import { fakeBackend, quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
 import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { selectedFeatures } from '../../../pkg/embedded/core.ts';
 import { assetScripts } from '../../../pkg/embedded/envtest/asset-scripts.ts';
@@ -35,8 +32,7 @@ jest.mock('../../../pkg/base/kubernetes-version.ts', () => ({
 
 const directory = temporaryDirectory('another-default-');
 
-const versionOfNode = (...flags: string[]): Promise<string> =>
-  nodeVersion(parseOptions(singleNodeOptions, flags), () => undefined);
+const versionOfNode = (...flags: string[]): Promise<string> => nodeVersion(parseOptions(singleNodeOptions, flags));
 
 test('a new control plane and a new node get the default', async () => {
   expect(selectedFeatures({}).version).toBe('1.37');
@@ -54,7 +50,7 @@ test('envtest assets keep the default of the release that wrote them', () => {
   const scripts = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'linux');
   expect(scripts['kube-apiserver']).toContain('version=1.37\n');
   const batchFiles = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'win32');
-  expect(batchFiles['kube-apiserver.cmd']).toContain('choose-and-serve 1.37 ');
+  expect(batchFiles['kube-apiserver.cmd']).toContain('check-and-serve 1.37 ');
 });
 
 test('a component whose manifest names no version runs 1.36', () => {
@@ -110,26 +106,10 @@ describe('a request without a version that only 1.36 accepts', () => {
     ['a gate', { featureGates: { [gate]: true } }, gate],
     ["a component's flag", { extraArgs: [gateFlag] }, gate],
     ['an API', { extraArgs: [apiFlag] }, 'networking.k8s.io/v1beta1'],
-  ])('with %s gets 1.36, with a notice', (_, spec, cause) => {
-    const { fallback } = checkRequestedComponents(spec);
-    expect(fallback?.version).toBe('1.36');
-    expect(fallback?.notice).toContain(cause);
-  });
-
-  test('applies only to a new cluster', async () => {
-    const states = new Map<string, 'running' | 'stopped'>();
-    const lines: string[] = [];
-    const host = quietHost((context) => fakeBackend(context, states), {
-      print: (line) => void lines.push(formatAdvice(line)),
-    });
-    const { fallback } = checkRequestedComponents({ featureGates: { [gate]: true } });
-    const existing = new LocalCluster(path.join(directory, 'existing'), host);
-    await existing.start();
-    expect((await existing.start({ fallback })).spec.kubernetesVersion).toBe('1.37');
-    expect(lines).toEqual([]);
-    const created = await new LocalCluster(path.join(directory, 'new'), host).start({ fallback });
-    expect(created.spec.kubernetesVersion).toBe('1.36');
-    expect(lines).toEqual([expect.stringContaining('using Kubernetes 1.36')]);
+  ])('with %s is rejected, with the fix', (_, spec, cause) => {
+    expect(() => checkRequestedComponents(spec)).toThrow(cause);
+    expect(() => checkRequestedComponents(spec)).toThrow('--kubernetes-version=1.36');
+    expect(() => checkRequestedComponents({ ...spec, kubernetesVersion: '1.36' })).not.toThrow();
   });
 
   test('is rejected if it names the default, or if 1.36 rejects it too', () => {
@@ -137,29 +117,33 @@ describe('a request without a version that only 1.36 accepts', () => {
     expect(() => checkRequestedComponents({ featureGates: { [gate]: true, Typo: true } })).toThrow('unrecognized');
   });
 
-  test('gives a single node 1.36', async () => {
-    expect(await versionOfNode(`--extra-args=${JSON.stringify([gateFlag])}`)).toBe('1.36');
+  test('is rejected by a single node', async () => {
+    await expect(versionOfNode(`--extra-args=${JSON.stringify([gateFlag])}`)).rejects.toThrow(
+      '--kubernetes-version=1.36',
+    );
   });
 
-  test("gives envtest's API server 1.36", () => {
-    const stdout = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
-    const stderr = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    printVersionForFlags(['1.37', '--secure-port=1', `--feature-gates=${gate}=true`]);
-    const output = stdout.mock.calls.join();
-    const notice = stderr.mock.calls.join();
-    jest.restoreAllMocks();
-    expect(output).toBe('1.36\n');
-    expect(notice).toContain(gate);
+  test("is rejected by envtest's API server", () => {
+    const flags = ['--secure-port=1', `--feature-gates=${gate}=true`];
+    expect(() => checkFlags('1.37', flags)).toThrow('coxswain envtest-assets --kubernetes-version=1.36');
   });
 
-  test.each([
-    ['v1beta3', '', 'v1.36.2'],
-    ['v1beta4', 'featureGates: {PublicKeysECDSA: true}', 'v1.36.2'],
-    ['v1beta4', `apiServer: {extraArgs: [{name: feature-gates, value: ${gate}=true}]}`, 'v1.36.2'],
-    ['v1beta4', 'kubernetesVersion: stable', 'v1.37.0'],
-  ])('gives kubeadm with %s and "%s" the version %s', (apiVersion, fields, version) => {
+  function kubeadmVersion(apiVersion: string, fields: string): string {
     const text = `apiVersion: kubeadm.k8s.io/${apiVersion}\nkind: ClusterConfiguration\n${fields}`;
     const host = { hostname: 'node', address: () => '192.0.2.10', randomToken: () => 'abcdef.0123456789abcdef' };
-    expect(initSettings(readDocuments(Buffer.from(text), 'config'), host).cluster.kubernetesVersion).toBe(version);
+    return initSettings(readDocuments(Buffer.from(text), 'config'), host).cluster.kubernetesVersion;
+  }
+
+  test.each([
+    ['v1beta3', ''],
+    ['v1beta4', 'featureGates: {PublicKeysECDSA: true}'],
+    ['v1beta4', `apiServer: {extraArgs: [{name: feature-gates, value: ${gate}=true}]}`],
+  ])('is rejected by kubeadm with %s and "%s"', (apiVersion, fields) => {
+    expect(() => kubeadmVersion(apiVersion, fields)).toThrow('"kubernetesVersion: v1.36.2"');
+    expect(kubeadmVersion(apiVersion, `${fields}\nkubernetesVersion: v1.36.2`)).toBe('v1.36.2');
+  });
+
+  test('kubeadm takes "stable" for the default version', () => {
+    expect(kubeadmVersion('v1beta4', 'kubernetesVersion: stable')).toBe('v1.37.0');
   });
 });

@@ -1,5 +1,5 @@
 import { poll } from '../../../pkg/host/poll.ts';
-import type { ClusterSummary } from '../../../pkg/cluster/clusters.ts';
+import type { ClusterSummary } from '../../../pkg/cluster/operations/summary.ts';
 import type { Laptop, Outcome } from './laptop.ts';
 
 /** A restored cluster is a quick one. */

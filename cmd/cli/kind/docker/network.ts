@@ -25,7 +25,7 @@ export async function joinKindNetwork(
     return;
   const { clusters } = kindClusters(session);
   for (const name of names) {
-    const cluster = clusters.get(name);
+    const cluster = clusters.open(name);
     const { stateDirectory } = cluster;
     const alias = kindHostname(name, 'm-k8s');
     if (!driverTraits[cluster.spec.driver].isSelfContained) {

@@ -34,7 +34,7 @@ const idOf = (name: string): string => createHash('sha256').update(name).digest(
 export function nodeContainers(session: Session): readonly NodeContainer[] {
   const { clusters, names } = kindClusters(session);
   return names.flatMap((clusterName) => {
-    const cluster = clusters.get(clusterName);
+    const cluster = clusters.open(clusterName);
     return plannedNodes(cluster.spec).map((node) => ({
       id: idOf(hostnameOfNode(node)),
       name: hostnameOfNode(node),

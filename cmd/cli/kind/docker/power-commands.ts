@@ -7,7 +7,6 @@ import {
   powerOffNodes,
   type NodeStop,
 } from '../../../../pkg/cluster/operations/node-power.ts';
-import { namedReports } from '../../reports.ts';
 import { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
 import { printToStdout, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
@@ -39,7 +38,7 @@ async function start(cluster: LocalCluster, targets: readonly NodeContainer[], c
   if (await powerOnNodes(cluster, namesOf(targets), stop)) return;
   const name = cluster.spec.kindName ?? '';
   // This takes a while, so it shows its progress.
-  const session = new Session(namedReports, 'stderr');
+  const session = new Session('stderr');
   await kindClusters(session).clusters.start(name);
   await joinKindNetwork(call.engine, [name], session);
 }

@@ -82,7 +82,7 @@ async function waitForBuilder(docker: Docker, signal: AbortSignal | undefined): 
 const relayedPorts = (): readonly number[] => loopbackPortsOf({ network: { mirrors: [] } }, process.env);
 
 function createBuilder(docker: Docker, Image: string): Promise<Docker.Container> {
-  const args = [stateDirectory, relayedPorts().join(' '), ...coxswain, 'cluster', 'node-image'];
+  const args = [stateDirectory, relayedPorts().join(' '), ...coxswain, 'node-image'];
   return docker.createContainer({
     name: builderName,
     Image,
@@ -118,7 +118,7 @@ async function runBuild(container: Docker.Container, progress: (detail: string) 
   if (StatusCode !== 0) throw buildFailure(text, StatusCode);
 }
 
-/** Parses the "failed: CAUSE" and "fix: ADVICE" lines that `coxswain cluster` prints. */
+/** Parses the "failed: CAUSE" and "fix: ADVICE" lines that `coxswain node-image` prints. */
 function buildFailure(terminal: string, code: number): ClusterError {
   const output = terminal.replaceAll('\r\n', '\n');
   const own = /failed: ([^]*?)\nfix: +(.*)/.exec(output);

@@ -19,7 +19,7 @@ unset COXSWAIN_BUSYBOX
 node "$bundle" internal build-images --state-dir="$state" 2>&1 | tee "$work/build.log"
 if grep -q '^Warning: ' "$work/build.log"; then echo 'error: the nodes have a lesser component' >&2; exit 1; fi
 node --import tsx deploy/package/build-node-package.ts "$state/cache" "$bundle" "$out" --fast
-node "$bundle" cluster node-image --state-dir="$state"
+node "$bundle" node-image --state-dir="$state"
 mv "$state/cache/node.tar" "$out/"
 
 node --import tsx test/support/docker/fetch-node-docker.ts "$out/docker"

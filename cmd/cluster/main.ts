@@ -1,1 +1,0 @@
-export { runClusterAlias as main } from '../cli/cluster-aliases.ts';

@@ -1,0 +1,113 @@
+/** A cluster is a state directory, and a name abbreviates one. This module finds them, and opens no cluster. */
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import path from 'node:path';
+import type { ClusterSelector } from '../base/advice.ts';
+import { attempt } from '../base/errors.ts';
+import { OptionError } from '../base/option-error.ts';
+import { hasCluster } from '../cluster-model/state/cluster-record.ts';
+import type { StoredRecord } from '../cluster-model/state/formats.ts';
+import { defaultStateDirectory, stateFiles } from '../cluster-model/state/layout.ts';
+import type { Environment } from '../host/host-user.ts';
+import { clustersDirectory } from './home-directories.ts';
+
+export const defaultName = 'default';
+
+const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
+
+/** Where a cluster is, or will be. */
+export interface ClusterLocation {
+  /** An absolute path. */
+  readonly stateDirectory: string;
+  /** Only the clusters in the user's own directory of clusters have a name. */
+  readonly name: string | undefined;
+}
+
+/** Whether the user means a directory by this word, and not a name. */
+export function isPath(word: string): boolean {
+  return word.startsWith('.') || word.includes('/') || word.includes(path.sep);
+}
+
+/** Returns the words by which messages name a cluster. */
+export function clusterTitle({ name, stateDirectory }: ClusterLocation): string {
+  return name === undefined ? `the cluster in ${stateDirectory}` : `the cluster "${name}"`;
+}
+
+export function selectorOf({ name, stateDirectory }: ClusterLocation): ClusterSelector {
+  return name === undefined ? { stateDirectory } : { name };
+}
+
+/** A damaged record must not keep the user from listing, creating or deleting clusters. */
+export function readableRecord({ stateDirectory }: Pick<ClusterLocation, 'stateDirectory'>): StoredRecord | undefined {
+  return attempt(() => stateFiles.record.readUnlessDamaged(stateDirectory), 'EACCES');
+}
+
+export function isTemporary(location: ClusterLocation): boolean {
+  return readableRecord(location)?.owner !== undefined;
+}
+
+/** Whether `coxswain kind` created this cluster. A fork has the nodes of its source, but is an ordinary cluster. */
+export function isKindCluster(location: ClusterLocation): boolean {
+  return location.name !== undefined && readableRecord(location)?.spec.kindName === location.name;
+}
+
+export function isSameDirectory(first: string, second: string): boolean {
+  const resolved = (directory: string): string => attempt(() => realpathSync(directory)) ?? directory;
+  return first === second || resolved(first) === resolved(second);
+}
+
+/** Lists the subdirectories that could be named clusters. */
+export function namesIn(directory: string): readonly string[] {
+  const names = existsSync(directory) ? readdirSync(directory).sort() : [];
+  return names.filter((name) => namePattern.test(name));
+}
+
+/** The state directories of the current user's clusters. */
+export class ClusterDirectories {
+  readonly env: Environment;
+  /** It has a subdirectory for each named cluster. */
+  readonly root: string;
+
+  constructor(env: Environment, root = clustersDirectory(env)) {
+    this.env = env;
+    this.root = root;
+  }
+
+  /** Throws for an invalid name. */
+  directoryOf(name: string): string {
+    if (namePattern.test(name)) return path.join(this.root, name);
+    throw new OptionError(
+      `"${name}" is not a valid cluster name: use at most 50 lowercase letters, digits, "-" and ".", with a letter or digit at each end`,
+    );
+  }
+
+  /** `cluster` is a name or a path. The path of a named cluster gives the same result as its name. */
+  locate(cluster: string): ClusterLocation {
+    if (!isPath(cluster)) return { name: cluster, stateDirectory: this.directoryOf(cluster) };
+    const stateDirectory = path.resolve(cluster);
+    const { dir, base } = path.parse(stateDirectory);
+    if (namePattern.test(base) && isSameDirectory(dir, this.root)) return this.locate(base);
+    return { name: undefined, stateDirectory };
+  }
+
+  /** With `leftovers`, includes the directories that an interrupted command left without a record. */
+  names({ leftovers = false } = {}): readonly string[] {
+    const isDirectory = (entry: string): boolean => statSync(entry, { throwIfNoEntry: false })?.isDirectory() === true;
+    return namesIn(this.root).filter((name) => (leftovers ? isDirectory : hasCluster)(this.directoryOf(name)));
+  }
+
+  /** Returns the cluster in the .coxswain of the working directory, or of the nearest parent that has one. */
+  cloneCluster(): ClusterLocation | undefined {
+    // The working directory may have been removed.
+    for (let directory = attempt(() => process.cwd()) ?? path.sep; ; directory = path.dirname(directory)) {
+      const stateDirectory = path.join(directory, defaultStateDirectory);
+      if (existsSync(stateDirectory)) return hasCluster(stateDirectory) ? this.locate(stateDirectory) : undefined;
+      if (directory === path.dirname(directory)) return undefined;
+    }
+  }
+
+  /** Returns the named clusters, and then that of the clone. */
+  locations(): readonly ClusterLocation[] {
+    const clone = this.cloneCluster();
+    return [...this.names().map((name) => this.locate(name)), ...(clone === undefined ? [] : [clone])];
+  }
+}
