@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { addLoadBalancer, addRegistry } from './add-ons.mjs';
 import { restoreDirectory, saveDirectory } from './cache.mjs';
 import { installCommands, installKubectl, sourceHash } from './install.mjs';
+import { createCommand } from './kind-arguments.mjs';
 import { prepareHost } from './prepare-host.mjs';
 import {
   exportVariable,
@@ -42,9 +43,7 @@ function hasCluster() {
 
 /** @type {(flags?: readonly string[]) => true} */
 function createCluster(flags = []) {
-  const given = { config: input('config'), image: input('node_image'), kubeconfig: input('kubeconfig') };
-  const settings = Object.entries(given).flatMap(([flag, value]) => (value === '' ? [] : `--${flag}=${value}`));
-  run(['kind', 'create', 'cluster', `--name=${name}`, ...settings, ...flags]);
+  run([...createCommand(name), ...flags]);
   return true;
 }
 
