@@ -22,9 +22,9 @@ async function runningCluster(changes: Partial<ClusterRecord>): Promise<LocalClu
       const backend = fakeBackend(context, states);
       return {
         ...backend,
-        async start(request) {
+        async finishStart(request) {
           calls.push(request.needsUpgrade === true ? 'start and upgrade' : 'start');
-          const started = await backend.start(request);
+          const started = await backend.finishStart(request);
           if (failsToStart) throw new Error('kubeadm failed');
           return started;
         },

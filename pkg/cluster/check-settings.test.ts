@@ -40,10 +40,10 @@ function rig(driver: DriverName = 'namespaces') {
     return {
       ...fake,
       check: () => (driver === 'docker' ? checkContainerSettings(spec) : new NamespacesBackend(context).check()),
-      start: async (request) => {
+      finishStart: async (request) => {
         await copyFlagFiles(request.recorded, stateDirectory);
         boots.push(withoutGonePaths(spec, stateDirectory).spec);
-        return fake.start(request);
+        return fake.finishStart(request);
       },
     };
   };

@@ -33,7 +33,7 @@ test('a creation that failed before kubeadm wrote its manifests resumes with oth
 test('a reset keeps the later version of a snapshot that only the back end can see', async () => {
   const requested: unknown[] = [];
   const host = hostWith((context) => ({
-    start: async ({ changes }) => {
+    finishStart: async ({ changes }) => {
       requested.push(changes.kubernetesVersion);
       return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
     },

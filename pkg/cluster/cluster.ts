@@ -61,6 +61,7 @@ import { changeRelease, requireOwnNodes, type ReleaseChange } from './change-rel
 import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';
 import { unmigratedBackend } from './migrations/unmigrated-backend.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
+import { OptionError } from '../base/option-error.ts';
 
 export type StartOptions = Partial<
   Pick<

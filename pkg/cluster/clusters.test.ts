@@ -40,7 +40,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     const require = (feature: string): void => {
       if (spec.driver === 'vagrant') throw new Error(`${feature} is missing`);
     };
-    return { ...fake, start: (request) => fake.start(request).then(finish), require };
+    return { ...fake, finishStart: (request) => fake.finishStart(request).then(finish), require };
   };
   return { clusters: new Clusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }

@@ -55,7 +55,7 @@ describe.each([
 
   test.each(['sandbox/nodes.json', 'sandbox/quick.json'])('%s: a start names it, and boots nothing', async (name) => {
     damage(name);
-    const start = jest.spyOn(NamespacesBackend.prototype, 'start').mockRejectedValue(new Error('booted'));
+    const start = jest.spyOn(NamespacesBackend.prototype, 'provideDisks').mockRejectedValue(new Error('booted'));
     await expect(
       clustersWith()
         .start('dev')

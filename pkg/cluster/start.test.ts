@@ -11,7 +11,12 @@ import type { Plan } from './plan.ts';
 const stepNames = [
   'checkSettings',
   'recordSettings',
-  'backend.start',
+  'provideDisks',
+  'bootNodes',
+  'startControlPlane',
+  'joinNodes',
+  'waitUntilReady',
+  'finishStart',
   'publishPorts',
   'completeRecord',
   'changeVersion',

@@ -4,7 +4,7 @@ import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { isAtLeast } from '../base/kubernetes-version.ts';
 import { configMaps } from '../client/resources.ts';
-import type { ClusterBackend, ClusterHost, StartedCluster } from './drivers/backend.ts';
+import type { ClusterBackend, ClusterHost, StartedCluster, StartRequest } from './drivers/backend.ts';
 import { connectAdmin } from './readiness/admin-client.ts';
 import { ClusterError, isNodeFailure } from '../cluster-model/contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
@@ -23,6 +23,8 @@ import {
   writePortMappings,
 } from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
+import type { Bootstrap } from './modes/bootstrap.ts';
+import { workloadsNotReady } from './readiness/wait-for-pods.ts';
 
 /** What a run of a plan needs. */
 interface PlanRun {
@@ -110,20 +112,36 @@ async function changeVersion(run: PlanRun, { versions }: StartedCluster): Promis
   if (plan.version !== kubernetesVersion || upgradingTo !== undefined) await backend.upgrade(plan.version);
 }
 
-/** The steps of every plan. Each is idempotent, so a second run completes whatever is missing. */
-async function runSteps(run: PlanRun): Promise<StartedCluster> {
-  const { stateDirectory, plan, request, backend, host } = run;
-  const step = stepRunner(stateDirectory, host.signal);
-  await step(() => checkSettings(run));
-  await step(() => recordSettings(run));
+function startRequest({ plan, request }: PlanRun): StartRequest {
   const { spec: recorded, upgradingTo } = plan.record;
   // The rest of an unfinished change of the version upgrades all components.
   const needsUpgrade = upgradingTo === undefined ? plan.record.needsUpgrade : undefined;
-  const started = await step(() => backend.start({ ...request, plan: plan.name, recorded, needsUpgrade }));
-  await step(() => publishPorts(run));
-  await step(() => completeRecord(run, started));
-  await step(() => changeVersion(run, started));
-  return started;
+  return { ...request, plan: plan.name, recorded, needsUpgrade };
+}
+
+/** The steps of every plan. Each is idempotent, so a second run completes whatever is missing. */
+async function runSteps(run: PlanRun): Promise<StartedCluster> {
+  const { stateDirectory, backend, host } = run;
+  const request = startRequest(run);
+  const step = stepRunner(stateDirectory, host.signal);
+  let bootstrap: Bootstrap | undefined;
+  try {
+    await step(() => checkSettings(run));
+    await step(() => recordSettings(run));
+    await step(async () => backend.provideDisks?.(request));
+    await step(async () => (bootstrap = await backend.bootNodes?.(request)));
+    await step(async () => bootstrap?.startControlPlane());
+    await step(async () => bootstrap?.joinNodes());
+    const notReady = await step(async () => bootstrap && workloadsNotReady(bootstrap.waitUntilReady()));
+    const started = await step(() => backend.finishStart(request, notReady));
+    await step(() => publishPorts(run));
+    await step(() => completeRecord(run, started));
+    await step(() => changeVersion(run, started));
+    return started;
+  } finally {
+    bootstrap?.close?.();
+    await backend.close?.();
+  }
 }
 
 /**

@@ -103,7 +103,7 @@ export interface PublishedPort {
   readonly url: string;
 }
 
-/** Runs the nodes on which a back end bootstraps Kubernetes. */
+/** The addresses and the nodes of a driver, for code that works with any driver. */
 export interface NodeDriver {
   /** The API server's URL on the host, if it differs from the URL that the nodes use. */
   readonly apiServer: string | undefined;
@@ -112,19 +112,7 @@ export interface NodeDriver {
   /** Returns the current nodes. A driver whose nodes exist only while they run returns none for a stopped cluster. */
   nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
   /**
-   * Creates missing nodes and boots stopped ones. It is idempotent. `images` is an OCI layout for every node's runtime.
-   * Workers may still be booting when it resolves; commands on them wait until they are up. If running nodes must
-   * restart to get new settings, it stops them with `shutDown`. A driver that can take minutes gives up when the signal
-   * aborts.
-   */
-  up(
-    images: string,
-    progress: (detail: string) => void,
-    shutDown: () => Promise<void>,
-    signal?: AbortSignal,
-  ): Promise<readonly ClusterNode[]>;
-  /**
-   * Powers all nodes off without stopping their pods. Their disks are kept, and `up` boots them again. A virtual
+   * Powers all nodes off without stopping their pods. Their disks are kept. A virtual
    * machine's operating system shuts down first, unless `force` is set.
    */
   halt(options?: { readonly force: boolean }): Promise<void>;

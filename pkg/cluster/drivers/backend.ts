@@ -15,6 +15,7 @@ import type { ClusterSpec, CompleteSpec } from '../../cluster-model/settings/clu
 import type { ShutdownHost, ShutdownResult } from '../modes/shutdown/shut-down.ts';
 import type { Installation } from '../../host/package-directory.ts';
 import type { MigrateDisks } from '../saved/open-cluster.ts';
+import type { Bootstrap } from '../modes/bootstrap.ts';
 
 /** The environment that all clusters of one process share. */
 export interface ClusterHost extends Installation, ShutdownHost {
@@ -107,8 +108,14 @@ export interface ClusterBackend {
   check(): Promise<readonly Advice[]>;
   /** Throws if a snapshot would lose data with this Kubernetes version, before anything is created. */
   checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
-  /** Creates, starts or repairs the cluster, and resolves when every node is Ready. */
-  start(request: StartRequest): Promise<StartedCluster>;
+  /** Makes the nodes' disks ready for the plan. This and the next two methods are steps of a start, in start.ts. */
+  provideDisks?(request: StartRequest): Promise<void>;
+  /** Creates the missing nodes, and boots the stopped ones. Absent if the steps run again in a container. */
+  bootNodes?(request: StartRequest): Promise<Bootstrap>;
+  /** Resolves when the cluster is complete. `notReady` lists the workloads that did not recover. */
+  finishStart(request: StartRequest, notReady?: readonly string[]): Promise<StartedCluster>;
+  /** Ends the background work of a start, whatever its outcome. */
+  close?(): Promise<void>;
   /** Lets the pods of a running cluster reach exactly the loopback ports of its settings. */
   applyLoopbackPorts?(): Promise<void>;
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */

@@ -38,7 +38,7 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
     publishedPorts: () => [],
     require: () => undefined,
     check: async () => [],
-    start: async () => {
+    finishStart: async () => {
       states.set(stateDirectory, 'running');
       return startedCluster(context);
     },

@@ -84,7 +84,7 @@ const vms = (): string[] => ['m-k8s', 'w1-k8s', 'w2-k8s'].filter((name) => fs.ex
 
 /** Does what the real bring-up does to the host, without booting anything. */
 async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<void> {
-  if (spec.driver === 'vagrant') await new VagrantDriver({ ...host, stateDirectory, spec }).up('', () => undefined);
+  if (spec.driver === 'vagrant') await new VagrantDriver({ ...host, stateDirectory, spec }).up(() => undefined);
   else if (spec.driver === 'docker') {
     const engine = await connectClusterEngine(stateDirectory, env);
     await recordEngine(stateDirectory, engine);
@@ -106,7 +106,8 @@ async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<
 function hostWith(afterStart = (): void => undefined) {
   const backendOf = async (context: BackendContext): Promise<ClusterBackend> => {
     const backend = await openBackend(context);
-    backend.start = async ({ plan }) => {
+    Object.assign(backend, { provideDisks: undefined, bootNodes: undefined });
+    backend.finishStart = async ({ plan }) => {
       if (plan === 'reset')
         await resetDisks(path.join(context.stateDirectory, 'sandbox'), async () => {}, context.host.progress);
       await bringUp(context);

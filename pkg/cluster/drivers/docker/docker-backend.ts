@@ -55,6 +55,7 @@ import type { PrunedImages } from '../../../images/retention/unused-images.ts';
 import { requireMountSources, withoutGoneCas } from '../../../host/host-paths.ts';
 import { checkNetworkSettings } from '../namespaces/registry-node-files.ts';
 import { syncDirectory } from '../../../base/files/replace-file.ts';
+import { must } from '../../../base/assert.ts';
 
 /** A cluster that has started. */
 export interface StartedState extends Versions, Pick<StartedCluster, 'notReady' | 'notice'> {
@@ -114,6 +115,8 @@ export class DockerBackend implements ClusterBackend {
   readonly #context: BackendContext;
   readonly #objects: EngineObjects;
   readonly #driver: DockerDriver;
+  /** Set once this command has started the container. */
+  #container: ClusterContainer | undefined;
   constructor(context: BackendContext, objects: EngineObjects) {
     this.#context = context;
     this.#objects = objects;
@@ -165,10 +168,9 @@ export class DockerBackend implements ClusterBackend {
     if (notice !== undefined) this.#context.host.progress.note(notice);
   }
 
-  /** The agent in the container runs the steps. */
-  async start(request: StartRequest): Promise<StartedCluster> {
-    const { from, source, force = false } = request;
-    const { stateDirectory, spec, host } = this.#context;
+  /** Starts the container, and gives it the snapshot. */
+  async provideDisks({ from, source }: StartRequest): Promise<void> {
+    const { host } = this.#context;
     const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));
     await this.#outliveLogout();
     const container = await this.#driver.startContainer(shutDown);
@@ -176,6 +178,15 @@ export class DockerBackend implements ClusterBackend {
     if (from !== undefined)
       await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
     if (source instanceof DockerBackend) await source.#saveInContainer(transferFile);
+    this.#container = container;
+  }
+
+  /** The agent in the container runs the steps of start.ts, for the nodes there. */
+  async finishStart(request: StartRequest): Promise<StartedCluster> {
+    const { from, source, force = false } = request;
+    const { stateDirectory, spec } = this.#context;
+    const container = must(this.#container, 'the container starts first');
+    const { transferFile } = container;
     const { reachesHostLoopback } = await this.#objects.facts();
     const params = {
       ...specsInContainer(spec, request),

@@ -1,9 +1,16 @@
 import { missingFeatureError, type DriverFeature } from '../../../cluster-model/contracts/driver-features.ts';
 import { VagrantDriver } from './vagrant-driver.ts';
-import type { BackendContext, ClusterBackend, StartedCluster, StartRequest } from '../backend.ts';
+import type { BackendContext, ClusterBackend } from '../backend.ts';
 import { kubeadmMode } from '../../modes/kubeadm/kubeadm-mode.ts';
-import { bringUpOptions, fixedNodeOperations } from '../start-nodes.ts';
+import { bringUpOptions, finishInterruptedShutdown, versionsOfNodes } from '../start-nodes.ts';
 import { upgradeNodes } from '../../modes/upgrade/upgrade.ts';
+import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { bootNodes, type Bootstrap } from '../../modes/bootstrap.ts';
+import { unrecordedVersion } from '../../../base/kubernetes-version.ts';
+import { must } from '../../../base/assert.ts';
+import { isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import { KubeadmBootstrap } from '../../modes/kubeadm/kubeadm-bootstrap.ts';
+import { shutDown } from '../../modes/shutdown/shut-down.ts';
 
 /** Runs a cluster on Vagrant's virtual machines. */
 export function vagrantBackend(context: BackendContext): ClusterBackend {
@@ -13,18 +20,34 @@ export function vagrantBackend(context: BackendContext): ClusterBackend {
     throw missingFeatureError(spec.driver, feature);
   };
   const options = bringUpOptions(context, driver, kubeadmMode);
-  const operations = fixedNodeOperations(options, context);
-  const start = async (request: StartRequest): Promise<StartedCluster> => {
-    const started = await operations.start(request);
-    if (request.needsUpgrade === true) {
-      await host.progress.phase('package installed', (detail) => driver.installPackage(detail, host.signal));
-      await upgradeNodes(options, started.nodes);
-    }
-    return started;
-  };
+  let boot: { readonly nodes: readonly ClusterNode[]; readonly bootstrap: Bootstrap } | undefined;
   return {
-    ...operations,
-    start,
+    async status() {
+      const nodes = await driver.nodes();
+      const state = nodes.some(({ isUp }) => isUp) ? 'running' : nodes.length > 0 ? 'stopped' : 'none';
+      return { state, nodes, unrecorded: state === 'none' ? undefined : { kubernetesVersion: unrecordedVersion } };
+    },
+    async bootNodes({ hasImages = false, recoversEtcd }) {
+      await finishInterruptedShutdown(options);
+      const etcdRecovery = recoversEtcd === true ? host.print : undefined;
+      const booted = await bootNodes({ ...options, hasImages, etcdRecovery }, (_images, detail) =>
+        driver.up(detail, host.signal),
+      );
+      boot = { nodes: booted.nodes, bootstrap: new KubeadmBootstrap(options, booted) };
+      return boot.bootstrap;
+    },
+    async finishStart({ needsUpgrade }, notReady) {
+      const { nodes, bootstrap } = must(boot, 'the nodes boot first');
+      const versions = await versionsOfNodes(context, bootstrap);
+      const workers = nodes.filter((node) => !isControlPlane(node)).length;
+      if (workers > spec.workers) host.print(`Keeping all ${workers} workers: the vagrant driver cannot remove nodes`);
+      if (needsUpgrade === true) {
+        await host.progress.phase('package installed', (detail) => driver.installPackage(detail, host.signal));
+        await upgradeNodes(options, nodes);
+      }
+      return { nodes, notReady, versions, actual: { workers } };
+    },
+    stop: (force) => shutDown(options, host, force),
     // The host reaches the nodes directly.
     publishedPorts: () => [],
     require: reject,

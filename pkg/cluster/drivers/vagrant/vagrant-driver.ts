@@ -44,12 +44,7 @@ export class VagrantDriver implements NodeDriver {
     return stateFiles.sshConfig.pathIn(this.#options.stateDirectory);
   }
 
-  async up(
-    _images: string,
-    progress: (detail: string) => void,
-    _shutDown?: unknown,
-    signal?: AbortSignal,
-  ): Promise<readonly ClusterNode[]> {
+  async up(progress: (detail: string) => void, signal?: AbortSignal): Promise<readonly ClusterNode[]> {
     const { deployDirectory, stateDirectory, bundle, spec } = this.#options;
     const existing = await this.#existing();
     this.#rejectForeign(existing);

@@ -4,7 +4,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { BringUpOptions } from '../bring-up.ts';
+import type { BringUpOptions } from '../bootstrap.ts';
 import type { JoinToken } from './join-token.ts';
 import { joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';

@@ -10,7 +10,7 @@ import { finishAll } from '../../../host/in-parallel.ts';
 import { poll } from '../../../host/poll.ts';
 import type { BootTimes } from '../../readiness/boot-times.ts';
 import { type AdminClient, connectKubeconfig, createApiPoller, writeKubeconfig } from '../../readiness/admin-client.ts';
-import { type BootedNodes, type Bootstrap, type BringUpOptions, installsPodNetwork } from '../bring-up.ts';
+import { type BootedNodes, type Bootstrap, type BringUpOptions, installsPodNetwork } from '../bootstrap.ts';
 import { apiComponents, systemComponents } from '../../readiness/component-failures.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken } from './join-token.ts';
@@ -28,9 +28,14 @@ import {
   requireRunningComponents,
   whileComponentsRun,
 } from '../../readiness/watch-components.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
+import { runningKubeadmVersion } from '../upgrade/change-version.ts';
 
 /** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
 const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
+
+/** How many RSA keys a new control plane needs before it can start. */
+export const kubeadmKeyCount = 14;
 
 export type AdminConnector = (kubeconfigFile: string, clock: Clock) => AdminClient;
 
@@ -141,6 +146,10 @@ export class KubeadmBootstrap implements Bootstrap {
     if (boots.size > 0 || this.#initialPods?.some((pod) => isFailingSystemPod(pod)) === true)
       await progress.phase('pods ready', (detail) => this.#waitForPods(boots, detail));
     await this.#releasing;
+  }
+
+  runningVersion(): Promise<KubernetesVersion> {
+    return runningKubeadmVersion(this.#options, this.#booted.nodes);
   }
 
   close(): void {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { argsOf } from '../../../cluster-model/config/component-settings.ts';
-import type { BringUpOptions } from '../bring-up.ts';
+import type { BringUpOptions } from '../bootstrap.ts';
 import type { JoinToken } from './join-token.ts';
 import { initArguments, joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';

@@ -5,7 +5,7 @@ import { must } from '../../../base/assert.ts';
 import { untilAborted } from '../../../base/signals.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { waitForClusterNodes, writeKubeconfig } from '../../readiness/admin-client.ts';
-import type { BootedNodes, Bootstrap, BringUpOptions } from '../bring-up.ts';
+import type { BootedNodes, Bootstrap, BringUpOptions } from '../bootstrap.ts';
 import { ClusterError, type ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
 import { adminEntries, loadAdminConfig, withServer } from '../../../host/admin-kubeconfig.ts';
@@ -32,6 +32,11 @@ interface QuickNode extends ClusterNode {
 export interface QuickDriver extends NodeDriver {
   readonly quickVersion: KubernetesVersion;
   nodes(): readonly QuickNode[];
+  up(
+    images: string,
+    progress: (detail: string) => void,
+    shutDown: () => Promise<void>,
+  ): Promise<readonly ClusterNode[]>;
   setQuickVersion(version: KubernetesVersion): Promise<void>;
   restartQuickProcess(node: ClusterNode): Promise<void>;
 }
@@ -129,6 +134,10 @@ export class QuickBootstrap implements Bootstrap {
     // The list dates from the start of the process, so it says nothing about a cluster that was already running.
     if (this.#notReady.length > 0 && (await this.#booted.bootTimes()).has(this.#booted.control.name))
       throw new WorkloadsNotReadyError(this.#notReady);
+  }
+
+  async runningVersion(): Promise<KubernetesVersion> {
+    return this.#options.driver.quickVersion;
   }
 }
 

@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import type { BringUpOptions } from '../bring-up.ts';
+import type { BringUpOptions } from '../bootstrap.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
 import { isControlPlane } from '../../../cluster-model/contracts/topology.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../../../base/errors.ts';
-import type { BringUpOptions } from '../bring-up.ts';
+import type { BringUpOptions } from '../bootstrap.ts';
 import { checkResult } from '../../../host/run-command.ts';
 import type { ClusterNode, CommandOptions } from '../../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';

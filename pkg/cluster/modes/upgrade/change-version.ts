@@ -12,7 +12,7 @@ import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
 import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
 import { connectAdmin, waitForClusterNodes } from '../../readiness/admin-client.ts';
-import { bringUp, installsPodNetwork, type BringUpOptions } from '../bring-up.ts';
+import { installsPodNetwork, type BringUpOptions, bootNodes, rerunBootstrap } from '../bootstrap.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { WorkloadsNotReadyError } from '../../readiness/wait-for-pods.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
@@ -116,10 +116,10 @@ async function restartQuickNodes(
   await driver.setQuickVersion(to);
   for (const node of isAtLeast(to, from) ? nodes : nodes.toReversed())
     await progress.phase(`${hostnameOfNode(node)} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
-  const { notReady } = await bringUp(
-    { ...options, hasImages: true },
-    (_, booted) => new QuickBootstrap(options, booted),
+  const booted = await bootNodes({ ...options, hasImages: true }, (images, detail) =>
+    driver.up(images, detail, options.shutDown),
   );
+  const notReady = await rerunBootstrap(new QuickBootstrap(options, booted), options.signal);
   if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
 }
 

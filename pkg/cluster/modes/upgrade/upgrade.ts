@@ -4,7 +4,7 @@ import { sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
 import { waitForClusterNodes } from '../../readiness/admin-client.ts';
-import { type BringUpOptions, installsPodNetwork } from '../bring-up.ts';
+import { type BringUpOptions, installsPodNetwork } from '../bootstrap.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
 import { bundleRelease } from '../../../rootfs/bundle-files.ts';

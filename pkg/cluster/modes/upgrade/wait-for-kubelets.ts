@@ -1,7 +1,7 @@
 import { advice } from '../../../base/advice.ts';
 import type { Pod, PodList } from '../../../generated/types/core-v1.ts';
 import { connectAdmin, createApiPoller } from '../../readiness/admin-client.ts';
-import type { BringUpOptions } from '../bring-up.ts';
+import type { BringUpOptions } from '../bootstrap.ts';
 import type { ApiPoller } from '../../readiness/wait-for-nodes.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';

@@ -1,7 +1,7 @@
 import { advice, type Advice, coxswain } from '../../../../base/advice.ts';
-import { assert } from '../../../../base/assert.ts';
+import { assert, must } from '../../../../base/assert.ts';
 import type { KubernetesVersion } from '../../../../base/kubernetes-version.ts';
-import { bringUp } from '../../../modes/bring-up.ts';
+import { bootNodes, rerunBootstrap, type Bootstrap } from '../../../modes/bootstrap.ts';
 import { buildInCluster } from '../../../../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../../../../builder/build-request.ts';
 import { openDockerEndpoint, type DockerEndpoint } from '../../../../builder/docker-endpoint.ts';
@@ -10,13 +10,12 @@ import type { Progress } from '../../../../cluster-model/contracts/progress.ts';
 import type { CheckpointAction } from '../../../checkpoint/contracts.ts';
 import { ClusterError, notRunningError } from '../../../../cluster-model/contracts/cluster-error.ts';
 import type { DriverFeature } from '../../../../cluster-model/contracts/driver-features.ts';
-import type { DownOptions, ForwardedPort } from '../../../../cluster-model/contracts/node.ts';
+import type { DownOptions, ForwardedPort, ClusterNode } from '../../../../cluster-model/contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../../../../cluster-model/contracts/topology.ts';
 import { checkedMounts } from '../host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../namespace-driver.ts';
 import { checkNetworkSettings } from '../registry-node-files.ts';
 import { requireMountSources, withoutGonePaths, type UsableSettings } from '../../../../host/host-paths.ts';
-import { stepRunner } from '../../../../host/step-runner.ts';
 import type { ImageManager, RemovedImage } from '../../../../images/image-manager.ts';
 import type { ImageSource } from '../../../../images/sources/image-source.ts';
 import { CheckpointImages } from '../../../../images/retention/checkpoint-images.ts';
@@ -40,22 +39,20 @@ import type {
 import { kubeadmMode } from '../../../modes/kubeadm/kubeadm-mode.ts';
 import { finishClusterSetup } from '../../../checkpoint/finish-setup.ts';
 import { runCheckpointAction } from './namespaces-checkpoints.ts';
-import { provideDisks } from './namespaces-disks.ts';
+import { provideDisks, type ProvidedDisks } from './namespaces-disks.ts';
 import { namespacesImages } from './namespaces-images.ts';
-import { finishStart, needsUpgrade, removeSurplusWorkers } from './namespaces-start.ts';
+import { settleFiles, needsUpgrade, removeSurplusWorkers } from './namespaces-start.ts';
 import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
 import { quickMode } from '../../../modes/quick/quick-mode.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
 import { saveCluster } from './snapshots.ts';
-import {
-  bringUpOptions,
-  finishInterruptedShutdown,
-  moveToVersion,
-  repairNodes,
-  versionsOfNodes,
-} from '../../start-nodes.ts';
+import { bringUpOptions, finishInterruptedShutdown, moveToVersion, versionsOfNodes } from '../../start-nodes.ts';
+import { KubeadmBootstrap, kubeadmKeyCount } from '../../../modes/kubeadm/kubeadm-bootstrap.ts';
+import { QuickBootstrap } from '../../../modes/quick/quick-cluster.ts';
 
 type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
+
+type BootRequest = Pick<StartRequest, 'hasImages' | 'recoversEtcd'>;
 
 const snapshotFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'reset'];
 
@@ -66,7 +63,9 @@ export class NamespacesBackend implements ClusterBackend {
   readonly #container: ContainerOptions;
   readonly #usable: UsableSettings<CompleteSpec>;
   readonly #options: NamespacesOptions;
-  /** Set once this command has started the cluster. */
+  /** The results of the steps of a start, once this command has run them. */
+  #prepared: (ProvidedDisks & { readonly wasRunning: boolean; readonly hasUpgraded: boolean }) | undefined;
+  #boot: { readonly nodes: readonly ClusterNode[]; readonly bootstrap: Bootstrap } | undefined;
   #started: StartedCluster | undefined;
 
   /** `container` is set for the cluster in the container of the docker back end. */
@@ -121,9 +120,11 @@ export class NamespacesBackend implements ClusterBackend {
     return warnings;
   }
 
-  async start(request: StartRequest): Promise<StartedCluster> {
+  async provideDisks(request: StartRequest): Promise<void> {
+    const wasRunning = request.plan === 'start' && this.driver.hasSandbox;
+    const disks = await provideDisks(this.#options, this.#context, request, () => this.#openSource(request));
     const hasUpgraded = request.plan === 'start' && (await this.#upgradeBeforeAddingWorkers(request));
-    return this.#start(hasUpgraded ? { ...request, needsUpgrade: false } : request);
+    this.#prepared = { ...disks, wasRunning, hasUpgraded };
   }
 
   /** A new worker has only this build's images, so it cannot run the add-ons of another. */
@@ -136,38 +137,68 @@ export class NamespacesBackend implements ClusterBackend {
     if (request.needsUpgrade !== true && !(await this.#options.mode.runsOtherBuild(this.#options, running)))
       return false;
     const withoutNew = new NamespacesBackend({ ...this.#context, spec: { ...spec, workers } }, this.#container);
-    await withoutNew.#start({ ...request, needsUpgrade: true });
+    const { nodes } = await withoutNew.#repair(request);
+    await withoutNew.#options.mode.upgradeComponents(withoutNew.#options, nodes);
     return true;
   }
 
-  async #start(request: StartRequest): Promise<StartedCluster> {
+  async bootNodes({ hasImages, recoversEtcd }: BootRequest): Promise<Bootstrap> {
+    const { driver } = this;
+    const { spec, host } = this.#context;
+    await finishInterruptedShutdown(this.#options);
+    const options = {
+      ...this.#options,
+      hasImages: hasImages === true || this.#prepared?.hasImages === true,
+      // Nodes that have disks, such as restored ones, have their keys too.
+      earlyKeyCount: driver.exists || spec.quick ? 0 : kubeadmKeyCount,
+      etcdRecovery: recoversEtcd === true ? host.print : undefined,
+    };
+    const booted = await bootNodes(options, (images, detail) => driver.up(images, detail, options.shutDown));
+    const bootstrap = spec.quick ? new QuickBootstrap(options, booted) : new KubeadmBootstrap(options, booted);
+    this.#boot = { nodes: booted.nodes, bootstrap };
+    return bootstrap;
+  }
+
+  async finishStart(request: StartRequest, notReady?: readonly string[]): Promise<StartedCluster> {
     const cluster = this.#options;
     const context = this.#context;
     const { driver, mode } = cluster;
-    const start = { cluster, context, request, wasRunning: request.plan === 'start' && driver.hasSandbox };
-    const etcdRecovery = request.recoversEtcd === true ? { printReport: context.host.print } : undefined;
-    const step = stepRunner(context.stateDirectory, context.host.signal);
-    try {
-      const disks = await step(() => provideDisks(cluster, context, request, () => this.#openSource(request)));
-      const hasImages = disks.hasImages || request.hasImages === true;
-      await step(() => finishInterruptedShutdown(cluster));
-      // Nodes that have disks, such as restored ones, have their keys too.
-      const options = { ...cluster, hasImages, earlyKeyCount: driver.exists ? 0 : mode.earlyKeyCount };
-      let { nodes, notReady } = await bringUp(options, mode.createBootstrap, etcdRecovery);
-      await step(() => removeSurplusWorkers(start, nodes));
-      if (await needsUpgrade(start, nodes)) {
-        await step(() => mode.upgradeComponents(cluster, driver.nodes()));
-        // The upgrade may be what repairs them.
-        if (notReady !== undefined) ({ nodes, notReady } = await bringUp(options, mode.createBootstrap));
-      }
-      const versions = await step(() => versionsOfNodes(cluster, context, nodes));
-      await step(() => finishStart(start, nodes));
+    const { settings, wasRunning, hasUpgraded } = must(this.#prepared, 'the nodes get their disks first');
+    const { nodes, bootstrap } = must(this.#boot, 'the nodes boot first');
+    const start = { cluster, context, request, wasRunning };
+    await removeSurplusWorkers(start, nodes);
+    const upgrades = !hasUpgraded && (await needsUpgrade(start, nodes));
+    if (upgrades) await mode.upgradeComponents(cluster, driver.nodes());
+    // The upgrade may be what repairs the workloads.
+    const repaired = upgrades && notReady !== undefined ? await this.#repair({ hasImages: true }) : { notReady };
+    const versions = await versionsOfNodes(context, bootstrap);
+    await settleFiles(start, nodes);
 
-      const { dashboardUrl, notice } = driver.network;
-      this.#started = { nodes: driver.nodes(), notReady, versions, actual: disks.settings, dashboardUrl, notice };
-      return this.#started;
+    const { dashboardUrl, notice } = driver.network;
+    this.#started = {
+      nodes: driver.nodes(),
+      notReady: repaired.notReady,
+      versions,
+      actual: settings,
+      dashboardUrl,
+      notice,
+    };
+    return this.#started;
+  }
+
+  close(): Promise<void> {
+    return this.driver.finishSharing();
+  }
+
+  /** Brings the cluster up for an upgrade, or again after one. */
+  async #repair(request: BootRequest = {}): Promise<Pick<StartedCluster, 'nodes' | 'versions' | 'notReady'>> {
+    try {
+      const bootstrap = await this.bootNodes(request);
+      const notReady = await rerunBootstrap(bootstrap, this.#context.host.signal);
+      const { nodes } = must(this.#boot, 'the nodes have booted');
+      return { nodes, notReady, versions: await versionsOfNodes(this.#context, bootstrap) };
     } finally {
-      await driver.finishSharing();
+      await this.close();
     }
   }
 
@@ -219,8 +250,7 @@ export class NamespacesBackend implements ClusterBackend {
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {
     const options = this.#options;
     if (this.#started === undefined) await repairFiles(options);
-    const started =
-      this.#started ?? (await repairNodes(options, this.#context).finally(() => this.driver.finishSharing()));
+    const started = this.#started ?? (await this.#repair());
     try {
       if (version !== undefined) await moveToVersion(options, this.#context, started, version);
       // A cluster that already had the version may still run another build.

@@ -15,7 +15,7 @@ import type { NamespacesOptions } from './options.ts';
 import { repairFiles } from './sandbox-files.ts';
 import { forkCluster, restoreCluster } from './snapshots.ts';
 
-interface ProvidedDisks {
+export interface ProvidedDisks {
   /** Whether the disks refer to images that the state directory has, which must then stay as they are. */
   readonly hasImages: boolean;
   /** The settings that only the disks of a snapshot have. */

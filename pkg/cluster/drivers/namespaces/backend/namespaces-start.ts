@@ -1,4 +1,4 @@
-/** The steps of `NamespacesBackend.start` that follow once the nodes are ready. */
+/** What `NamespacesBackend.finishStart` does once the nodes are ready. */
 import { advice, coxswain } from '../../../../base/advice.ts';
 import { must } from '../../../../base/assert.ts';
 import { connectAdmin } from '../../../readiness/admin-client.ts';
@@ -69,7 +69,7 @@ async function printNotices(start: NamespacesStart, nodes: readonly ClusterNode[
 }
 
 /** Completes the work on images and the build engine, and resolves when the cluster would survive a power cut. */
-export async function finishStart(start: NamespacesStart, nodes: readonly ClusterNode[]): Promise<void> {
+export async function settleFiles(start: NamespacesStart, nodes: readonly ClusterNode[]): Promise<void> {
   const { cluster, context } = start;
   await cluster.driver.finishSharing();
   await namespacesImages(context, cluster.driver).settle();

@@ -1,5 +1,5 @@
 /** Keeps the files of a namespaces cluster intact. */
-import { ensureImages } from '../../../modes/bring-up.ts';
+import { ensureImages } from '../../../modes/bootstrap.ts';
 import { removeLeftovers } from '../../../../host/removal.ts';
 import { Toolbox } from '../../../../host/toolbox.ts';
 import { finishReset } from '../../../saved/open-cluster.ts';

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { ensureImages } from '../../../modes/bring-up.ts';
+import { ensureImages } from '../../../modes/bootstrap.ts';
 import { savedMounts } from '../host-mounts.ts';
 import { findExecutable } from '../../../../host/find-executable.ts';
 import { imagePlaces } from '../../../../images/store/cluster-images.ts';

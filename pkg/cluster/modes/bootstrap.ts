@@ -5,13 +5,14 @@ import type { ClusterNode, NodeDriver } from '../../cluster-model/contracts/node
 import type { Progress } from '../../cluster-model/contracts/progress.ts';
 import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
 import type { DriverOptions } from '../../host/driver-options.ts';
-import { stepRunner } from '../../host/step-runner.ts';
 import { buildImages } from '../../rootfs/build-images.ts';
 import { layoutOf } from '../../cluster-model/state/layout.ts';
 import { trackBoots, type BootTimes } from '../readiness/boot-times.ts';
 import { withEarlyKeys } from './kubeadm/early-keys.ts';
 import { recoverEtcd } from './kubeadm/recover-etcd.ts';
 import { workloadsNotReady } from '../readiness/wait-for-pods.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { protectStateDirectory } from '../../host/private-state.ts';
 
 export interface BringUpOptions extends DriverOptions {
   readonly driver: NodeDriver;
@@ -22,6 +23,8 @@ export interface BringUpOptions extends DriverOptions {
   readonly hasImages?: boolean;
   /** How many RSA keys the host may generate for kubeadm while the nodes boot. */
   readonly earlyKeyCount?: number;
+  /** Recovers etcd's data after the boot, and prints the report with this function. */
+  readonly etcdRecovery?: ((report: string) => void) | undefined;
   /** Stops the cluster gracefully. The driver calls it if running nodes must restart. */
   readonly shutDown: () => Promise<void>;
 }
@@ -43,20 +46,9 @@ export interface Bootstrap {
   joinNodes(): Promise<void>;
   /** Resolves when every node has reported Ready since its boot, and the pods that were ready are ready again. */
   waitUntilReady(): Promise<void>;
+  /** The version that the control plane really runs. */
+  runningVersion(): Promise<KubernetesVersion>;
   close?(): void;
-}
-
-export type BootstrapFactory = (options: BringUpOptions, booted: BootedNodes) => Bootstrap;
-
-/** The user's request to recover etcd's data before the control plane starts. */
-interface EtcdRecovery {
-  readonly printReport: (report: string) => void;
-}
-
-interface ReadyNodes {
-  readonly nodes: readonly ClusterNode[];
-  /** The workloads that were ready before, and did not recover. */
-  readonly notReady: readonly string[] | undefined;
 }
 
 /** Without the pod network add-on, nodes stay NotReady until the user installs a CNI plugin. */
@@ -70,12 +62,15 @@ export async function ensureImages(options: BringUpOptions): Promise<string> {
   return buildImages({ ...options, caFiles: options.spec.caFiles });
 }
 
-async function bootNodes(options: BringUpOptions, images: string): Promise<BootedNodes> {
-  const { driver, progress, clock, shutDown, signal } = options;
+/** Creates the missing nodes, boots the stopped ones, and returns all. `images` is an OCI layout for their runtimes. */
+type PowerOn = (images: string, progress: (detail: string) => void) => Promise<readonly ClusterNode[]>;
+
+async function trackedBoot(options: BringUpOptions, images: string, powerOn: PowerOn): Promise<BootedNodes> {
+  const { driver, progress, clock } = options;
   const startedMs = clock.nowMs();
   const before = await driver.nodes();
   const readBootTimes = trackBoots(before, clock);
-  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, shutDown, signal));
+  const nodes = await progress.phase('nodes started', (detail) => powerOn(images, detail));
   const control = nodes.find(isControlPlane);
   if (control === undefined) {
     const fix = advice`run ${coxswain('delete')}, then ${coxswain('create')}`;
@@ -92,27 +87,32 @@ async function bootNodes(options: BringUpOptions, images: string): Promise<Boote
   };
 }
 
-/** Turns a driver's nodes into a running cluster. Each step is idempotent, so a second run completes the first. */
-export async function bringUp(
-  options: BringUpOptions,
-  createBootstrap: BootstrapFactory,
-  etcdRecovery?: EtcdRecovery,
-): Promise<ReadyNodes> {
-  const { stateDirectory, signal, progress } = options;
-  const step = stepRunner(stateDirectory, signal);
-  const images = await step(() => ensureImages(options));
-  const booted = await step(() => withEarlyKeys(options, () => bootNodes(options, images)));
-  if (etcdRecovery !== undefined) {
-    const controlPlanes = booted.nodes.filter(isControlPlane);
-    const report = await step(() => progress.phase('etcd (etcdutl recover)', () => recoverEtcd(controlPlanes)));
-    etcdRecovery.printReport(report);
-  }
-  const bootstrap = createBootstrap(options, booted);
+/** Provides the images, boots the nodes, and recovers etcd's data if the user has asked for that. It is idempotent. */
+export async function bootNodes(options: BringUpOptions, powerOn: PowerOn): Promise<BootedNodes> {
+  const { stateDirectory, signal, progress, etcdRecovery } = options;
+  const images = await ensureImages(options);
+  // The build has created directories, and no node may boot after an interruption.
+  protectStateDirectory(stateDirectory);
+  signal?.throwIfAborted();
+  const booted = await withEarlyKeys(options, () => trackedBoot(options, images, powerOn));
+  if (etcdRecovery === undefined) return booted;
+  const controlPlanes = booted.nodes.filter(isControlPlane);
+  etcdRecovery(await progress.phase('etcd (etcdutl recover)', () => recoverEtcd(controlPlanes)));
+  return booted;
+}
+
+/** Repairs Kubernetes in the middle of an upgrade. Returns the workloads that did not recover. */
+export async function rerunBootstrap(
+  bootstrap: Bootstrap,
+  signal?: AbortSignal,
+): Promise<readonly string[] | undefined> {
   try {
-    await step(() => bootstrap.startControlPlane());
-    await step(() => bootstrap.joinNodes());
-    const notReady = await step(() => workloadsNotReady(bootstrap.waitUntilReady()));
-    return { nodes: booted.nodes, notReady };
+    signal?.throwIfAborted();
+    await bootstrap.startControlPlane();
+    signal?.throwIfAborted();
+    await bootstrap.joinNodes();
+    signal?.throwIfAborted();
+    return await workloadsNotReady(bootstrap.waitUntilReady());
   } finally {
     bootstrap.close?.();
   }

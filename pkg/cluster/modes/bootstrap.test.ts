@@ -9,7 +9,7 @@ import { createCa } from '../../pki/certificates.ts';
 import type { NodeDriver } from '../../cluster-model/contracts/node.ts';
 import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { createApiPoller } from '../readiness/admin-client.ts';
-import { bringUp, type Bootstrap, type BringUpOptions } from './bring-up.ts';
+import { type Bootstrap, type BringUpOptions, bootNodes, rerunBootstrap } from './bootstrap.ts';
 import { KubeadmBootstrap, type AdminConnector } from './kubeadm/kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './kubeadm/join-token.ts';
 import { nodeSpecsOf } from '../../cluster-model/contracts/topology.ts';
@@ -30,8 +30,10 @@ function readyApi(...names: readonly string[]): AdminConnector {
   return () => ({ raw, watch, close: () => undefined });
 }
 
-async function startOn(options: BringUpOptions, connect: AdminConnector) {
-  const { nodes } = await bringUp(options, (_, booted) => new KubeadmBootstrap(options, booted, connect));
+async function startOn(options: BringUpOptions, connect: AdminConnector, running = options.driver) {
+  const booted = await bootNodes(options, async () => running.nodes());
+  await rerunBootstrap(new KubeadmBootstrap(options, booted, connect), options.signal);
+  const { nodes } = booted;
   const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
   return { nodes, kubeconfigFile, kubeconfig: readFileSync(kubeconfigFile, 'utf8') };
 }
@@ -57,7 +59,6 @@ function rig(response: CommandHandler = () => undefined): Rig {
   const driver: NodeDriver = {
     sharedAddress: undefined,
     apiServer: 'https://127.0.0.1:7443',
-    up: () => Promise.resolve(nodes),
     nodes: () => nodes,
     halt: () => Promise.resolve(),
   };
@@ -229,7 +230,7 @@ test('an interrupted join is resumed', async () => {
 test('the node of a single-node cluster is untainted only on creation', async () => {
   const { options, nodes } = rig();
   const control = nodes.filter(({ name }) => name === 'm-k8s');
-  const driver = { ...options.driver, up: () => Promise.resolve(control) };
+  const driver = { ...options.driver, nodes: () => control };
   const spec = { taints: [{ key: 'node-role.kubernetes.io/control-plane' }] };
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const patched: string[] = [];
@@ -315,7 +316,7 @@ test('after a boot, a stale Ready status and unrelated Nodes are ignored', async
   });
   let outcome: unknown;
   const settle = (result: unknown): void => void (outcome = result);
-  startOn({ ...options, driver: { ...options.driver, nodes: () => [] } }, api).then(settle, settle);
+  startOn({ ...options, driver: { ...options.driver, nodes: () => [] } }, api, options.driver).then(settle, settle);
   while (outcome === undefined) {
     await new Promise(setImmediate);
     await clock.advanceAsync(1_000);
@@ -371,17 +372,19 @@ describe.each(['failure', 'interruption'])('no step follows the %s', (fault) => 
       if (fault === 'failure') throw error;
       controller.abort(error);
     };
-    const driver = { ...options.driver, up: () => run('boot').then(() => nodes) };
     const close = jest.fn();
     const createBootstrap = jest.fn(
       (): Bootstrap => ({
         startControlPlane: () => run('init'),
         joinNodes: () => run('join'),
         waitUntilReady: () => run('wait'),
+        runningVersion: async () => '1.38',
         close,
       }),
     );
-    await expect(bringUp({ ...options, driver, signal: controller.signal }, createBootstrap)).rejects.toBe(error);
+    const { signal } = controller;
+    const booting = bootNodes({ ...options, signal }, () => run('boot').then(() => nodes));
+    await expect(booting.then(() => rerunBootstrap(createBootstrap(), signal))).rejects.toBe(error);
     expect(calls).toEqual(expectedCalls);
     expect(close).toHaveBeenCalledTimes(createBootstrap.mock.calls.length);
   });
