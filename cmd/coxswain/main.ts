@@ -52,7 +52,6 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
 
 /** Commands of kind, k3d, minikube and the Makefile that have another name in Coxswain. */
 const otherNames: Readonly<Record<string, string>> = {
-  cluster: 'create',
   up: 'create',
   down: 'delete',
   get: 'list',

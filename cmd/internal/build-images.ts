@@ -5,7 +5,6 @@ import { cacheOf, defaultStateDirectory } from '../../pkg/cluster-model/state/la
 import { protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
 import { ownInstallation } from '../../pkg/host/package-directory.ts';
 import { buildImages, unpackImages } from '../../pkg/rootfs/build-images.ts';
-import { formatAdvice, type Advice } from '../../pkg/base/advice.ts';
 
 /** Builds the nodes' root filesystem and images without starting a cluster, for packages and for tests. */
 export function buildAllImages(stateDirectory = defaultStateDirectory): Promise<void> {

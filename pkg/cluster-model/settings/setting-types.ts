@@ -93,7 +93,7 @@ export const registryPort: SettingType<number, boolean | number> = {
 };
 
 /** Returns the values of a flag that can be repeated, or be a comma-separated list. */
-export const atCommas = (texts: readonly string[]): readonly string[] =>
+const atCommas = (texts: readonly string[]): readonly string[] =>
   texts.flatMap((text) => text.split(',')).filter((part) => part !== '');
 
 /** The add-ons of a new cluster. Each one is a phase `addon/NAME` of `kubeadm init`. */

@@ -42,7 +42,9 @@ test.each([
   ['get clusters', 2, 'Did you mean "coxswain list"?'],
   ['create cluster --name dev', 1, 'a cluster named "dev" already exists'],
   ['create --quick --arg etcd:--snapshot-count=1', 2, 'needs a cluster without --quick'],
-  ['status', 1, 'select one of your clusters with --name: dev, test, third'],
+  ['status', 1, 'select the cluster with --name=dev or --name=test or --name=third'],
+  ['cluster down', 2, 'unknown command "cluster"'],
+  ['kubectl get pods', 2, 'you have several clusters'],
 ])('"coxswain %s" fails with code %d and creates nothing', (words, status, message) => {
   expect(bash(`coxswain ${words}`)).toMatchObject({ status, stderr: expect.stringContaining(message) as string });
   expect(readdirSync(path.join(state, 'coxswain/clusters'))).toEqual(['dev', 'test', 'third']);
