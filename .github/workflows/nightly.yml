@@ -30,6 +30,7 @@ jobs:
           - { stage: costs }
           - { stage: clients, go: true, micromamba: true }
           - { stage: examples, go: true }
+          - { stage: fixtures, go: true }
           - { stage: dashboard }
           - { stage: containers, go: true, micromamba: true }
           - { stage: cri }

@@ -1,16 +1,15 @@
 // The lifetime of temporary clusters, with real nodes and real signals.
-import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { must } from '../../pkg/base/assert.ts';
-import { hostFeature, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { until } from '../../pkg/base/testing/until.ts';
 import { allPids, readValue } from '../../pkg/host/proc.ts';
 import { mustRun } from '../../pkg/host/run-command.ts';
-import { blockOf, repository } from '../repository/docs/code-blocks.ts';
+import { repository } from '../repository/docs/code-blocks.ts';
 import { cli } from '../support/checkout.ts';
 
 const directory = temporaryDirectory('temporary-');
@@ -74,16 +73,5 @@ test.each(['--quick', '--workers=0'])('create %s keeps its CA over a reset, and 
   command.stdin.end();
   expect(await once(command, 'exit')).toEqual([0, null]);
   expect(readdirSync(clusters)).toEqual([]);
-  await expectNothingLeft();
-});
-
-const pytest = hostFeature('pytest', spawnSync('python3', ['-m', 'pytest', '--version']).status === 0);
-
-testWith(pytest)("the manual's fixture for pytest gives each test a clean cluster", async () => {
-  const project = temporaryDirectory('pytest-');
-  writeFileSync(`${project}/coxswain`, `#!/bin/sh\nexec '${process.execPath}' '${cli}' "$@"\n`, { mode: 0o755 });
-  writeFileSync(`${project}/test_pods.py`, blockOf('docs/testing.md', 'autouse=True'));
-  const options = { env: { ...env, PATH: `${project}:${process.env['PATH']}` } };
-  expect(await mustRun('python3', ['-m', 'pytest', project], options)).toContain('2 passed');
   await expectNothingLeft();
 });

@@ -82,7 +82,7 @@ test("a local image serves pods through its Service's name, and other containers
 });
 
 test('with the oldest Testcontainers, the documented example starts a cluster, uses a local image and exits', async () => {
-  const program = blockOf('docs/testing.md', 'my-app:latest').replaceAll('my-app:latest', localImage);
+  const program = blockOf('docs/testcontainers.md', 'my-app:latest').replaceAll('my-app:latest', localImage);
   const file = path.resolve('.cache/containers/oldest-peers/example.mjs');
   writeFileSync(file, program);
   await promisify(execFile)(process.execPath, ['--preserve-symlinks', file]);

@@ -10,7 +10,7 @@ import { nodeImage } from './node-image.ts';
 jest.setTimeout(600_000);
 
 const directory = temporaryDirectory('recipes-');
-/** recipes/fetch.sh fills it. */
+/** run.sh fills it. */
 const libraries = path.resolve('.cache/containers/recipes');
 /** The node image, but offline, as the clusters of all tests are. */
 const image = 'localhost/coxswain-recipes';
@@ -92,17 +92,22 @@ test('without privileges, the container says what it needs', async () => {
 
 testWith('mvn')('the Java recipe runs a pod', async () => {
   const java = ['java', '--class-path', `${libraries}/java/*`, 'Example.java'];
-  expect(await run(blockOf('docs/testing.md', 'class Example'), 'Example.java', java)).toBe('Running\n');
+  expect(await run(blockOf('docs/testcontainers.md', 'class Example'), 'Example.java', java)).toBe('Running\n');
 });
 
 testWith('go')('the Go recipe runs a pod', async () => {
   for (const name of ['go.mod', 'go.sum'])
     copyFileSync(path.join(__dirname, 'recipes', name), path.join(directory, name));
-  const output = await run(blockOf('docs/testing.md', 'func TestPod'), 'pod_test.go', ['go', 'test', '-v', '-vet=off']);
+  const output = await run(blockOf('docs/testcontainers.md', 'func TestPod'), 'pod_test.go', [
+    'go',
+    'test',
+    '-v',
+    '-vet=off',
+  ]);
   expect(output).toContain('--- PASS: TestPod');
 });
 
 testWith('python3')('the Python recipe runs a pod', async () => {
   const python = [`${libraries}/python/bin/python`, 'example.py'];
-  expect(await run(blockOf('docs/testing.md', 'DockerContainer'), 'example.py', python)).toBe('Running\n');
+  expect(await run(blockOf('docs/testcontainers.md', 'DockerContainer'), 'example.py', python)).toBe('Running\n');
 });

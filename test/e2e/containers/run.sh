@@ -19,7 +19,7 @@ else
   test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
   npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
   test/e2e/containers/fetch-oldest-peers.sh .cache/containers/oldest-peers || true
-  test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
+  test/support/fetch-libraries.sh test/e2e/containers/recipes .cache/containers/recipes || true
   node --import tsx -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
   # A failure here ends the stage, because the tests of test/integration/clients would skip each missing client.
   node -e "require('./test/integration/clients/fetch-clients.cjs')()"

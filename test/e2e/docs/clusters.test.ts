@@ -79,14 +79,6 @@ test.each([
   expect(await run('coxswain logs logs > /dev/null; ls logs/w1-k8s')).toContain('containerd.log');
 });
 
-test('the CI example saves a cluster in the first job and restores it in the second', async () => {
-  const job = blockOf('docs/testing.md', 'coxswain save ci');
-  expect(await run(job)).toContain('successfully rolled out');
-  await run('coxswain delete ci');
-  expect(await run(job)).not.toContain('successfully rolled out');
-  expect(await run('kubectl get deployment web')).toMatch(/^web +1\/1 /m);
-});
-
 test('the troubleshooting commands show the conditions and the kubelet of a node', async () => {
   await run('coxswain create --workers=1');
   const output = await run(blockOf('docs/troubleshooting.md', 'kubectl describe node'));

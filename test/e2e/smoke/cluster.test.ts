@@ -149,8 +149,21 @@ describe('a quick cluster', () => {
 test(
   'the suite of docs/testing.md passes, and leaves nothing behind',
   async () => {
-    const files = { Dockerfile: 'FROM busybox', 'app.yaml': 'kind: Deployment', 'app.test.js': 'temporary: true' };
-    await expectSuiteToPass(user, { document: 'docs/testing.md', tests: 3, files });
+    const files = { Dockerfile: 'FROM busybox', 'app.yaml': 'kind: Deployment', 'app.test.js': 'startCluster' };
+    const moreTests = `
+      let url;
+      test('the app can be uninstalled', async () => {
+        url = await cluster.url('app');
+        kubectl('delete', '-f', 'app.yaml', '--wait=false');
+        await expect(cluster.url('app')).rejects.toThrow('not found');
+      });
+      test('the app is back at its port, without the list', async () => {
+        expect(await cluster.url('app')).toBe(url);
+        expect(await cluster.publishedPorts()).toContainEqual(expect.objectContaining({ service: 'default/app', url }));
+        expect(await (await fetch(url)).text()).toBe('hello\\n');
+        expect((await fetch(url + '/notes/list')).status).toBe(404);
+      });`;
+    await expectSuiteToPass(user, { document: 'docs/testing.md', tests: 4, files, moreTests });
   },
   startTimeoutMs,
 );

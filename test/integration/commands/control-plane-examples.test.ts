@@ -33,7 +33,7 @@ function run(program: string, ...args: readonly string[]): string {
 }
 
 test('the shell example runs, and its saved state opens', async () => {
-  expect(run('bash', '-euc', `${blockOf('docs/testing.md', 'until [ -s ready ]')}wait`)).toContain(
+  expect(run('bash', '-euc', `${blockOf('docs/control-plane.md', 'until [ -s ready ]')}wait`)).toContain(
     'successfully rolled out',
   );
   copyFileSync(path.join(directory, 'cluster.db'), path.join(directory, 'etcd.db'));

@@ -72,7 +72,7 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
   });
 
   test('the documented startControlPlane example exits by itself', async () => {
-    writeFileSync(path.join(project, 'embedded.mjs'), blockOf('docs/testing.md', 'controlPlane.reset()'));
+    writeFileSync(path.join(project, 'embedded.mjs'), blockOf('docs/control-plane.md', 'controlPlane.reset()'));
     await run(project, 'node', 'embedded.mjs');
   });
 

@@ -6,7 +6,7 @@ import { blockOf } from './code-blocks.ts';
 
 /** Runs an example from the testing guide, and returns the control plane that it starts. */
 function runExample(marker: string): Promise<ControlPlane> {
-  const example = blockOf('docs/testing.md', marker).replace(
+  const example = blockOf('docs/control-plane.md', marker).replace(
     /^import (.*) from 'coxswain\/testing'/,
     'const $1 = library',
   );

@@ -11,6 +11,7 @@ const running = 'test/e2e/cluster/documentation.test.ts';
 const dashboard = 'test/integration/dashboard/command.test.ts';
 const installed = 'test/integration/examples/installed.test.ts';
 const controlPlane = 'test/integration/commands/control-plane-examples.test.ts';
+const fixtures = 'test/e2e/fixtures/fixtures.test.ts';
 const images = 'test/e2e/registries/own-images.test.ts';
 const kind = 'test/e2e/docs/kind.test.ts';
 const recipes = 'test/e2e/containers/recipes.test.ts';
@@ -61,19 +62,26 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/testing.md': {
     'FROM busybox': smoke,
     'kind: Deployment': smoke,
-    'temporary: true': smoke,
-    'autouse=True': 'test/e2e/temporary-clusters.test.ts',
+    startCluster: smoke,
+    'def test_list': fixtures,
+    'func TestList': fixtures,
+    'class AppTest': fixtures,
+    recordOnFailure: installed,
+    'coxswain save ci': fixtures,
+    'class Cluster:': 'test/repository/structure/fixtures.test.ts',
+  },
+  'docs/control-plane.md': {
     'go test': { reason: 'needs Go; envtest-assets.test.ts repeats the steps of the envtest library' },
     'controlPlane.reset()': installed,
     "containers: 'simulated'": embedded,
     VirtualClock: embedded,
-    recordOnFailure: installed,
     'until [ -s ready ]': controlPlane,
+  },
+  'docs/testcontainers.md': {
     'my-app:latest': 'test/e2e/containers/cluster.test.ts',
     'class Example': recipes,
     'func TestPod': recipes,
     DockerContainer: recipes,
-    'coxswain save ci': clusters,
   },
   'docs/dashboard.md': { 'make dashboard': dashboard, 'make playground': dashboard },
   'docs/what-if.md': { 'coxswain what-if drain w1-k8s': 'test/integration/commands/what-if.test.ts' },

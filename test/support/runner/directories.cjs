@@ -15,6 +15,7 @@ const stageDirectories = {
   cri: 'test/e2e/cri',
   demo: 'test/e2e/demo',
   'docker-runtime': 'test/e2e/docker-runtime',
+  fixtures: 'test/e2e/fixtures',
   readme: 'test/e2e/readme',
   rollback: 'test/e2e/rollback',
   smoke: 'test/e2e/smoke',

@@ -156,6 +156,13 @@ export const longStages: readonly Stage[] = [
   check('costs', ['test/bench/run.sh', 'costs']),
   { name: 'clients', ...jestProject('clients'), needs: ['recorded kubectl'] },
   { name: 'examples', ...jestProject('examples'), needs: ['node 24'] },
+  {
+    name: 'fixtures',
+    command: ['test/e2e/fixtures/run.sh'],
+    isJest: true,
+    needs: ['go', 'javac', 'mvn', 'python venv', 'temporary nodes'],
+    preparedBy: ['images'],
+  },
   { name: 'dashboard', ...jestProject('dashboard'), needs: ['chromium', 'firefox'] },
   {
     name: 'containers',

@@ -1,11 +1,11 @@
 #!/bin/bash
-# Usage: fetch.sh DIRECTORY
+# Usage: fetch-libraries.sh PROJECT DIRECTORY
 #
-# Downloads the libraries for the manual's Testcontainers recipes, for each language whose tools are installed. Java's
-# and Python's go into DIRECTORY, and Go's into its module cache.
+# Downloads the libraries in PROJECT's pom.xml, requirements.txt and go.mod, for each language whose tools are
+# installed. Java's and Python's go into DIRECTORY, and Go's into its module cache.
 set -euo pipefail
-mkdir -p "$1"; to=$(readlink -f "$1")
-cd "$(dirname "$(readlink -f "$0")")"
+mkdir -p "$2"; to=$(readlink -f "$2")
+cd "$1"
 if command -v mvn > /dev/null && ! cmp -s pom.xml "$to/pom.xml"; then
   rm -rf "$to/java"
   mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$to/java"
