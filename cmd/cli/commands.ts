@@ -75,7 +75,10 @@ export const commands = {
         name: 'exit-with-parent',
         description: 'Create a temporary cluster, without a context, and delete it when the standard input closes.',
       },
-      { ...output('json'), description: 'With --exit-with-parent, print the name and the kubeconfig as json.' },
+      {
+        ...output('json', 'kubeconfig'),
+        description: "With --exit-with-parent, print the name and the kubeconfig's path as json, or only the path.",
+      },
     ],
   },
   demo: {

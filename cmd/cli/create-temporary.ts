@@ -48,14 +48,15 @@ function endedEarlyError(): ClusterError {
   );
 }
 
-function readyLine(name: string, kubeconfig: string, isJson: boolean): string {
-  if (isJson) return JSON.stringify({ name, kubeconfig, pid: process.pid });
+function readyLine(name: string, kubeconfig: string, format: 'json' | 'kubeconfig' | undefined): string {
+  if (format === 'kubeconfig') return kubeconfig;
+  if (format === 'json') return JSON.stringify({ name, kubeconfig, pid: process.pid });
   return `${setVariable('KUBECONFIG', kubeconfig)}; ${setVariable('COXSWAIN_CLUSTER', name)}`;
 }
 
 export async function createTemporary(line: CommandLine): Promise<void> {
   rejectConflicts(line);
-  const isJson = outputFormat(line, ['json']) === 'json';
+  const format = outputFormat(line, ['json', 'kubeconfig']);
   // The parent reads the standard output.
   const session = new Session('stderr');
   // Parallel test files share their config file and their environment, so the name comes from neither.
@@ -73,7 +74,7 @@ export async function createTemporary(line: CommandLine): Promise<void> {
     );
     reportReady(session, location, cluster);
     await reportPrivilegedPorts(cluster);
-    process.stdout.write(`${readyLine(name, kubeconfigOf(stateDirectory), isJson)}\n`);
+    process.stdout.write(`${readyLine(name, kubeconfigOf(stateDirectory), format)}\n`);
     await aborted(signal);
     await cluster.remove?.();
   };
