@@ -15,7 +15,12 @@ import { createUnchecked } from './testing/create-unchecked.ts';
 import { selectCluster } from './select.ts';
 
 let home = '';
-beforeEach(() => void (home = temporaryDirectory('named-clusters-')));
+beforeEach(() => {
+  home = temporaryDirectory('named-clusters-');
+  // The checkout may have a cluster of its own.
+  jest.spyOn(process, 'cwd').mockReturnValue(home);
+});
+afterEach(() => jest.restoreAllMocks());
 
 const docker: ClusterSpec = { driver: 'docker' };
 const userFile = (): string => path.join(home, '.kube', 'config');
@@ -107,6 +112,14 @@ test('a cluster whose record cannot be read is not deleted as if the record were
   mkdirSync(record);
   await expect(clusters.delete('a')).rejects.toThrow('cannot read');
   expect([isUp.size, existsSync(clusters.open('a').kubeconfigFile)]).toEqual([1, true]);
+});
+
+test("a clone's record that cannot be read does not keep the user from other clusters", async () => {
+  const { clusters } = rig();
+  mkdirSync(path.join(home, '.coxswain', 'coxswain-cluster.json'), { recursive: true });
+  await createUnchecked(clusters, 'a', docker);
+  expect(selectCluster(clusters).name).toBe('a');
+  expect(await clusters.list()).toMatchObject([{ status: 'Running' }, { status: 'Unknown' }]);
 });
 
 test('a driver that cannot restore a snapshot is not chosen for one', async () => {

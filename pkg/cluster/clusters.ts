@@ -26,6 +26,7 @@ import type { ClusterHost } from './drivers/backend.ts';
 import { summarize, type ClusterSummary } from './operations/summary.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
 import { hasOwnerExited } from './temporary/cluster-owner.ts';
+import { isTemporaryName } from './temporary/temporary-name.ts';
 
 /** How long the pods of a temporary cluster with a writable mount get to exit. */
 const temporaryPodsMsMax = 10_000;
@@ -207,7 +208,9 @@ export class Clusters extends ClusterDirectories {
   /** Deletes the temporary clusters whose reapers have ended with their owners, as in a reboot. Returns their names. */
   async deleteAbandoned(parentDirectory = this.root): Promise<readonly string[]> {
     const deleted: string[] = [];
-    for (const name of namesIn(parentDirectory)) {
+    // Another directory may be shared, as /tmp is.
+    const names = namesIn(parentDirectory).filter((name) => parentDirectory === this.root || isTemporaryName(name));
+    for (const name of names) {
       const stateDirectory = path.join(parentDirectory, name);
       const owner = hasCluster(stateDirectory) ? readableRecord({ stateDirectory })?.owner : undefined;
       if (owner === undefined || !hasOwnerExited(owner)) continue;

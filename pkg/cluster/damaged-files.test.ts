@@ -48,6 +48,8 @@ describe.each([
   test.each(Object.keys(files))('%s: the cluster is listed, stops and is deleted', async (name) => {
     damage(name);
     const clusters = clustersWith();
+    // The checkout may have a cluster of its own.
+    jest.spyOn(clusters, 'cloneCluster').mockReturnValue(undefined);
     expect(await clusters.list()).toMatchObject([{ name: 'dev' }]);
     await clusters.open('dev').stop({ force: true });
     expect([await clusters.delete('dev'), existsSync(inCluster(''))]).toEqual([true, false]);

@@ -36,9 +36,9 @@ export function selectorOf({ name, stateDirectory }: ClusterLocation): ClusterSe
   return name === undefined ? { stateDirectory } : { name };
 }
 
-/** A damaged record must not keep the user from listing, creating or deleting clusters. */
+/** A damaged record, or that of a clone after `sudo make up`, must not keep the user from other clusters. */
 export function readableRecord({ stateDirectory }: Pick<ClusterLocation, 'stateDirectory'>): StoredRecord | undefined {
-  return attempt(() => stateFiles.record.readUnlessDamaged(stateDirectory), 'EACCES');
+  return attempt(() => stateFiles.record.read(stateDirectory));
 }
 
 export function isTemporary(location: ClusterLocation): boolean {

@@ -59,6 +59,8 @@ function createOwned(name: string, owner: ClusterOwner): Promise<unknown> {
 
 beforeEach(() => {
   home = temporaryDirectory('temporary-clusters-');
+  // The checkout may have a cluster of its own.
+  jest.spyOn(process, 'cwd').mockReturnValue(home);
   host = quietHost(backend, { env: { HOME: home } });
   clusters = new Clusters(host);
   notReady = undefined;

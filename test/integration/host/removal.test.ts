@@ -321,6 +321,8 @@ describe('a Vagrant cluster', () => {
     const id = fs.readFileSync(vmId('m-k8s'), 'utf8');
     update();
     const clusters = new Clusters(hostWith());
+    // The checkout may have a cluster of its own.
+    jest.spyOn(clusters, 'cloneCluster').mockReturnValue(undefined);
     expect(await clusters.list()).toMatchObject([{ nodes: 3 }]);
     expect(fs.readFileSync(`${clusters.directoryOf('a')}/vagrant-ssh-config`, 'utf8')).not.toContain('/package/');
     await clusters.start('a');
