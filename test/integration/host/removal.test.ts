@@ -334,7 +334,10 @@ describe('a Vagrant cluster', () => {
 
   test('of release 2.1.0 moves its VMs out of the installation when it starts', async () => {
     await create('a');
+    await new Clusters(hostWith()).open('a').stop({ force: true });
     const own = path.join(root, 'state/coxswain/clusters/a/coxswain-vagrant');
+    const record = { version: 1, spec: { driver: 'vagrant' }, isComplete: true };
+    write(`${own}/../coxswain-cluster.json`, JSON.stringify(record));
     const shared = path.join(root, 'package/vagrant/.vagrant');
     fs.rmSync(shared, { recursive: true });
     fs.renameSync(own, shared);

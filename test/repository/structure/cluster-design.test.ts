@@ -16,7 +16,8 @@ const packages = [
 const sources = execFileSync('find', [...packages, 'cmd/cli', 'cmd/internal', '-name', '*.ts'], { cwd: repository })
   .toString()
   .split('\n')
-  .filter((file) => file !== '' && !/\.(test|fixture)\.ts$|\/testing\//.test(file));
+  // The migrations know the layouts and the drivers of earlier releases.
+  .filter((file) => file !== '' && !/\.(test|fixture)\.ts$|\/(testing|migrations)\//.test(file));
 
 const filesWith = (pattern: RegExp): string[] =>
   sources.filter((file) => pattern.test(readFileSync(path.join(repository, file), 'utf8'))).sort();

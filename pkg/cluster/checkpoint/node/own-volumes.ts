@@ -12,7 +12,7 @@ import { savedAtFile } from '../../../kubelet/contracts/restored-node.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import { type MountPoint, mountPoints } from '../../../host/mount-points.ts';
-import { kindVolumes, plainDirectories } from '../../../cluster-model/state/node-disk.ts';
+import { kindVolumes, plainDirectories, checkpointPaths } from '../../../cluster-model/state/node-disk.ts';
 import type { VolumeDirectory } from '../contracts.ts';
 
 /** The parent directories of the default StorageClass's volumes. The second is that of a kind cluster. */
@@ -22,7 +22,7 @@ const volumeRoots = [claimDirectoriesRoot, kindVolumes.mountPoint];
 const systemDirectories = [
   ...['/proc', '/sys', '/dev', '/run', '/var/run', '/boot', '/etc', '/usr', '/bin', '/sbin', '/lib', '/lib64'],
   ...['/opt/cni', '/var/log', '/var/lib/containerd', '/var/lib/docker', '/var/lib/etcd', '/var/lib/cni', kubeletRoot],
-  ...['/var/lib/coxswain', '/var/lib/coxswain-checkpoints', kindVolumes.source, kindVolumes.mountPoint],
+  ...['/var/lib/coxswain', path.dirname(checkpointPaths.objects), kindVolumes.source, kindVolumes.mountPoint],
 ];
 /** Every node has these, so only a directory in them can be a volume. */
 const sharedDirectories = ['/tmp', '/mnt', '/srv', '/home', '/root', '/media', '/var/tmp', '/var/cache'];
