@@ -5,7 +5,7 @@ import { notRunningError } from '../../cluster-model/contracts/cluster-error.ts'
 import type { ForwardedPort, PublishedPort } from '../../cluster-model/contracts/node.ts';
 import { connectAdmin } from '../readiness/admin-client.ts';
 import type { LocalCluster } from '../cluster.ts';
-import { portUrl, serviceUrl, type HostAddress } from './service-url.ts';
+import { portUrl, serviceUrl, type PublishedAddress } from './service-url.ts';
 
 /** Not "localhost", which can lead to another program that listens on ::1. */
 function hostOf({ address = '127.0.0.1' }: ForwardedPort): string {
@@ -29,7 +29,7 @@ export function findPublishedPort(
   ports: readonly PublishedPort[],
   { metadata, spec }: Service,
   { port, nodePort, protocol = 'TCP' }: ServicePort,
-): HostAddress | undefined {
+): PublishedAddress | undefined {
   const candidates = ports.filter((published) => published.protocol === protocol);
   const name = `${metadata.namespace}/${metadata.name}`;
   return (

@@ -10,13 +10,13 @@ import type { PublishedPort } from '../../cluster-model/contracts/node.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
 import { poll } from '../../host/poll.ts';
 
-export type HostAddress = Pick<PublishedPort, 'host' | 'hostPort'>;
+export type PublishedAddress = Pick<PublishedPort, 'host' | 'hostPort'>;
 
 /** Returns undefined while the port is not published. */
-export type FindAddress = (
+type FindAddress = (
   service: Service,
   port: ServicePort,
-) => HostAddress | undefined | Promise<HostAddress | undefined>;
+) => PublishedAddress | undefined | Promise<PublishedAddress | undefined>;
 
 const publishMsMax = 30_000;
 const pollMs = 20;
@@ -24,7 +24,7 @@ const referencePattern = /^(?:([a-z\d-]+)\/)?([a-z\d-]+)(?::([a-z\d-]+))?$/;
 
 export function portUrl(
   { port, protocol }: Pick<ServicePort, 'port' | 'protocol'>,
-  { host, hostPort }: HostAddress,
+  { host, hostPort }: PublishedAddress,
 ): string {
   const tcpScheme = port === 443 ? 'https' : 'http';
   return `${protocol === 'UDP' ? 'udp' : tcpScheme}://${isIPv6(host) ? `[${host}]` : host}:${hostPort}`;

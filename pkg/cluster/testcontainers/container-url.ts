@@ -10,7 +10,7 @@ import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
 import { findPublishedPort, publishedPorts } from '../operations/published-ports.ts';
-import { serviceUrl, type HostAddress } from '../operations/service-url.ts';
+import { serviceUrl, type PublishedAddress } from '../operations/service-url.ts';
 
 type Container = Pick<StartedTestContainer, 'exec' | 'getHost' | 'getMappedPort'> & { readonly kubeconfig: string };
 
@@ -26,7 +26,7 @@ async function findAddress(
   container: Container,
   service: Service,
   port: ServicePort,
-): Promise<HostAddress | undefined> {
+): Promise<PublishedAddress | undefined> {
   const number = await containerPort(container, service, port);
   if (number === undefined) return undefined;
   const isUdp = port.protocol === 'UDP';

@@ -76,6 +76,7 @@ test("a pull uses the host's proxy, CA and login, and the node port and load bal
     expect(server).toBe('nginx/1.22.1');
   }
   expect(await coxswain('status')).toContain(`:${nodePort}`);
+  expect(await coxswain('url', 'hub')).toContain(`http://127.0.0.1:${port}`);
 });
 
 test('a loaded image and a pushed image run with the pull policy Always', async () => {
