@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatHostPorts, hostPortsAnnotation } from '../../api/published-ports.ts';
 import { sleep } from '../../base/clock.ts';
 import { attempt } from '../../base/errors.ts';
+import { watchPath } from '../../base/files/watch-path.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
@@ -167,9 +168,9 @@ export class ServiceForwarder implements Runnable {
       if (previous === undefined || servedBy(object).length !== servedBy(previous).length) queue.add('ports');
     });
     const { stateDirectory } = this.#options;
-    const file = stateDirectory && stateFiles.portMappings.pathIn(stateDirectory);
-    const onMappings = (): void => queue.add('ports');
-    if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
+    const watched = { clock, fallbackMs: lookAgainMs, names: [stateFiles.portMappings.name] };
+    const stopWatching =
+      stateDirectory === undefined ? undefined : watchPath(stateDirectory, watched, () => queue.add('ports'));
     const sync = async (): Promise<void> => {
       const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
       const withEndpoints = new Set(slices.list().flatMap(servedBy));
@@ -183,7 +184,7 @@ export class ServiceForwarder implements Runnable {
     try {
       await runServices([informer, classes, slices, follow], signal);
     } finally {
-      if (file !== undefined) unwatchFile(file, onMappings);
+      stopWatching?.();
       client.close();
     }
   }
