@@ -4,6 +4,7 @@ import path from 'node:path';
 import { listen } from '../../../pkg/base/http/listen.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { cli, repository } from '../../support/checkout.ts';
 
 jest.setTimeout(900_000);
@@ -18,6 +19,13 @@ const servers: Server[] = [];
 
 function coxswain(args: readonly string[], input = ''): Promise<string> {
   return mustRun(process.execPath, [cli, ...args], { env, input });
+}
+
+/** Runs the commands of the manual's block that contains `marker`. */
+function followManual(marker: string): Promise<string> {
+  const functions = 'coxswain() { "$node" "$cli" "$@"; }; kubectl() { coxswain kubectl "$@"; }';
+  const script = `${functions}\n${blockOf('docs/networking.md', marker)}`;
+  return mustRun('sh', ['-ec', script], { env: { ...env, node: process.execPath, cli, COXSWAIN_CLUSTER: 'hub' } });
 }
 
 function inHubPod(script: string, input?: string): Promise<string> {
@@ -70,6 +78,7 @@ test('a pod reaches a later cluster by both names, also after restarts with an o
     await coxswain(['kind', 'get', 'kubeconfig', '--name=spoke', '--internal']),
   ];
   for (const kubeconfig of kubeconfigs) expect(await inHubPod(listNodes, kubeconfig)).toBe('spoke-control-plane');
+  expect(await followManual('spoke --internal')).toBe('secret/spoke created\n');
 
   const reissue = `rm /etc/kubernetes/pki/apiserver.{crt,key}
     kubeadm init phase certs apiserver --apiserver-cert-extra-sans=127.0.0.1`;
@@ -87,6 +96,7 @@ test('loopback ports open and close one by one, also in parallel, and no node re
   const ports = [await serve('first'), await serve('second'), await serve('third')];
   await inHubPod("require('fs').writeFileSync('/tmp/marker', 'same container')");
   await Promise.all(ports.slice(0, 2).map((port) => coxswain(['start', 'hub', `--host-loopback-port=${port}`])));
+  await followManual('--close-host-loopback-port');
   expect(await fetchFromHub(ports)).toBe('first,second,closed');
   await coxswain(['start', 'hub', `--close-host-loopback-port=${ports[0]}`]);
   expect(await fetchFromHub(ports)).toBe('closed,second,closed');

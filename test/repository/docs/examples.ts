@@ -55,6 +55,8 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/networking.md': {
     'kubectl expose': running,
     'kubectl get ingress': running,
+    '--close-host-loopback-port': 'test/e2e/network/cluster-links.test.ts',
+    'spoke --internal': 'test/e2e/network/cluster-links.test.ts',
   },
   'docs/storage.md': {
     'kind: VolumeSnapshot': running,
