@@ -99,7 +99,7 @@ export class MeasuredCluster implements Contender {
 
   /** Builds the images unless the cache has them. */
   async warmCache(): Promise<void> {
-    // A checkout of an earlier release has another name for this command.
+    // A checkout of release 2.5.0 or older has another name for this command.
     await this.#run(['internal', 'build-images']).catch(() => this.#run(['cluster', 'images']));
   }
 

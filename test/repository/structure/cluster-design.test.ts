@@ -16,7 +16,7 @@ const packages = [
 const sources = execFileSync('find', [...packages, 'cmd/cli', 'cmd/internal', '-name', '*.ts'], { cwd: repository })
   .toString()
   .split('\n')
-  // The migrations know the layouts and the drivers of earlier releases.
+  // The migrations know the layouts and the drivers of release 2.5.0 and older.
   .filter((file) => file !== '' && !/\.(test|fixture)\.ts$|\/(testing|migrations)\//.test(file));
 
 const filesWith = (pattern: RegExp): string[] =>

@@ -8,11 +8,7 @@ test.each([
   ['pkg/controller/a.ts', 'pkg/etcd/client/a.ts', 'pkg/etcd/client is only for pkg/apiserver/storage'],
   ['pkg/kubelet/pod/a.ts', 'pkg/kubelet/work/a.ts', 'pkg/kubelet/pod is below pkg/kubelet/work'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/a.ts', 'pkg/kubelet/work is below pkg/kubelet'],
-  [
-    'pkg/cluster/migrations/docker/a.ts',
-    'pkg/cluster/drivers/docker/a.ts',
-    'pkg/cluster/migrations is below pkg/cluster/drivers/docker',
-  ],
+  ['pkg/cluster/modes/quick/a.ts', 'pkg/cluster/drivers/docker/a.ts', 'pkg/cluster/modes is below pkg/cluster/drivers'],
   ['pkg/unlisted/a.ts', 'pkg/base/a.ts', 'the file belongs to no package'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/pod/a.ts', undefined],
   ['pkg/embedded/a.ts', 'pkg/scheduler/a.ts', undefined],

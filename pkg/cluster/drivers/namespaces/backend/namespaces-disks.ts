@@ -13,7 +13,7 @@ import { sandboxOf } from '../../../../cluster-model/state/layout.ts';
 import { writesToHost, type BackendContext, type StartRequest } from '../../backend.ts';
 import type { NamespacesOptions } from './options.ts';
 import { repairFiles } from './sandbox-files.ts';
-import { forkCluster, restoreCluster } from './snapshots.ts';
+import { copyIntoFork, restoreCluster } from './snapshots.ts';
 
 export interface ProvidedDisks {
   /** Whether the disks refer to images that the state directory has, which must then stay as they are. */
@@ -60,7 +60,7 @@ export async function provideDisks(
     case 'restore':
       return restore(cluster, context, must(request.from, 'a restore has a file'));
     case 'fork':
-      await forkCluster(await openSource(), cluster);
+      await copyIntoFork(await openSource(), cluster);
       return { hasImages: true, settings: {} };
     case 'reset':
       return reset(cluster, context, request.force === true);

@@ -56,7 +56,7 @@ export function discardSave(stateDirectory: string, file: string): void {
 }
 
 /** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */
-export function forkCluster(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
+export function copyIntoFork(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
   return withCopy(source, async (copy) => {
     const file = path.join(copy.folder, 'fork.tar');
     const cache = cacheOf(target.stateDirectory);
