@@ -33,7 +33,6 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   'local-path-provisioner': () => import('../local-path-provisioner/main.ts'),
   vpa: () => import('../vpa/main.ts'),
   kubeadm: () => import('../kubeadm/main.ts'),
-  'all-in-one': () => import('../all-in-one/main.ts'),
   'single-node': () => import('../single-node/main.ts'),
   'control-plane': () => import('../control-plane/main.ts'),
   'envtest-assets': () => import('../envtest-assets/main.ts'),

@@ -30,6 +30,5 @@ export const components = {
   vpa: 'Recommend and apply resource requests for VerticalPodAutoscalers',
   kubeadm: 'Initialize, join, upgrade and reset nodes',
   crictl: "Inspect a node's container runtime",
-  'all-in-one': 'Run several control-plane components in one process',
   'single-node': 'Run a node of a quick cluster in one process',
 } as const;

@@ -8,11 +8,8 @@ import { ApiClient } from '../../pkg/client/api-client.ts';
 import { metricsApiName, metricsApiService } from '../../pkg/client/metrics-api-service.ts';
 import { apiServices, deployments } from '../../pkg/client/resources.ts';
 import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
-import {
-  metricsServerObjects,
-  metricsWorkload,
-  migrateMetricsServer,
-} from '../../pkg/kubeadm/cluster/metrics-addon.ts';
+import { metricsServerObjects, metricsWorkload } from '../../pkg/kubeadm/cluster/metrics-addon.ts';
+import { migrateMetricsServer } from '../../pkg/kubeadm/upgrade/migrations/metrics-server-names.ts';
 import { startingOnDemand } from '../../pkg/kubeadm/cluster/on-demand.ts';
 import { keepChanges } from '../../pkg/kubeadm/cluster/preserve-changes.ts';
 import { ClusterSession } from '../../pkg/kubeadm/cluster/session.ts';

@@ -34,7 +34,7 @@ case "$1" in
   kube-scheduler | kube-controller-manager | single-node) young=8 ;;
   # kube-proxy keeps most of what it allocates at startup. Parallel collection of the rest costs a tenth of its time.
   kube-proxy) young=2 growth=100 collector=--single-threaded-gc ;;
-  kube-apiserver | all-in-one) young=16 growth=100 allocator=/usr/lib/$(uname -m)-linux-gnu/libjemalloc.so.2 ;;
+  kube-apiserver) young=16 growth=100 allocator=/usr/lib/$(uname -m)-linux-gnu/libjemalloc.so.2 ;;
 esac
 # glibc frees only the top of the heap, so kube-apiserver kept 180 MiB after a busy minute. jemalloc returns every page
 # that has been free for five seconds. The other components do not benefit.
@@ -73,7 +73,7 @@ if [ -z "${COXSWAIN_HEAP_MB:-}" ]; then
   read_memory_limit
   case "$1" in
     # These keep about as much in buffers, outside the heap, as in it.
-    etcd | kube-apiserver | all-in-one) heap=$heap$((limit_mb / 2)) ;;
+    etcd | kube-apiserver) heap=$heap$((limit_mb / 2)) ;;
     *) heap=$heap$((limit_mb * 3 / 4)) ;;
   esac
 fi

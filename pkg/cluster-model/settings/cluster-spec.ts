@@ -166,8 +166,8 @@ export function checkSpec(spec: ClusterSpec, changes = spec): void {
     if (spec.driver !== undefined && lacking.includes(row) && isIgnorable !== true)
       throw unsupportedError(label, spec.driver, drivers);
   }
-  if (spec.etcdMembers === 3 && ((spec.controlPlanes ?? 1) > 1 || spec.allInOne === true))
-    throw new OptionError('--etcd-members: with --control-planes or --all-in-one, each node has one member; omit it');
+  if (spec.etcdMembers === 3 && (spec.controlPlanes ?? 1) > 1)
+    throw new OptionError('--etcd-members: with --control-planes, each node has one member; omit it');
   if (spec.apiPort !== undefined && spec.apiPort === spec.registryPort)
     throw new OptionError(`--registry: port ${spec.apiPort} is the API server's`);
   if (spec.disable?.includes('kube-proxy') && spec.extraArgs?.some(({ component }) => component === 'kube-proxy'))

@@ -38,7 +38,7 @@ export function completeSpec(given: ClusterSpec): CompleteSpec {
     driver: platformDriver,
     kubernetesVersion: defaultKubernetesVersion,
     workers: spec.quick || spec.controlPlanes > 1 ? 0 : 2,
-    etcdMembers: spec.quick || spec.allInOne || spec.controlPlanes > 1 ? 1 : 3,
+    etcdMembers: spec.quick || spec.controlPlanes > 1 ? 1 : 3,
     offline: false,
     apiPort,
     ipFamily: isDualStack(rangesOf(spec)) ? 'dual' : 'ipv4',

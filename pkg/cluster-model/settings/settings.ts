@@ -225,15 +225,6 @@ export const settings = {
     default: { computed: 'a network that the host does not use' },
     description: "Take the nodes' addresses from this /24. With Vagrant, use --network.",
   }),
-  allInOne: setting({
-    ...ofCluster,
-    flag: 'all-in-one',
-    hidden: true,
-    type: boolean,
-    default: false,
-    description: 'Run the control plane in two processes, to save memory. Prefer --quick.',
-    withQuick: false,
-  }),
   runtime: setting({
     ...ofCluster,
     flag: 'runtime',

@@ -46,7 +46,6 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
   serviceCidr: '10.96.0.0/16',
   ipFamily: 'dual',
   nodeNetwork: '10.9.9.0/24',
-  allInOne: true,
   runtime: 'docker',
   build: 'container',
   vagrantNetwork: '192.168.56',

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { clusterRoles, daemonSets, deployments } from '../../client/resources.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import type { ClusterSession } from './session.ts';
-import { metricsServerObjects, metricsWorkload, migrateMetricsServer } from './metrics-addon.ts';
+import { metricsServerObjects, metricsWorkload } from './metrics-addon.ts';
 import { localStorageRbac, standardClass } from './local-storage.ts';
 import { localPathKey, localPathObjects } from './local-path-addon.ts';
 import { ingressObjects } from './ingress-addon.ts';
@@ -25,8 +25,6 @@ export interface AddOn {
   readonly onDemand?: string;
   /** Whether `kubeadm init` installs it. Default: always. */
   readonly isNeeded?: (session: ClusterSession, node: ControlPlaneNode) => Promise<boolean>;
-  /** Runs before an upgrade, and replaces objects that 1.36.0 gave other names. */
-  readonly migrate?: (session: ClusterSession, node: ControlPlaneNode) => Promise<void>;
   /** For an add-on without such a workload: returns the objects that an upgrade updates, or none if it is missing. */
   readonly upgrade?: (session: ClusterSession, node: ControlPlaneNode) => Promise<readonly JsonObject[]>;
 }
@@ -71,7 +69,6 @@ export const addOns: readonly AddOn[] = [
     objects: metricsServerObjects,
     workload: () => metricsWorkload,
     onDemand: JSON.stringify(metricsResources),
-    migrate: migrateMetricsServer,
   },
   {
     name: 'local-storage',

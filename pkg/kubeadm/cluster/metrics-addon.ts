@@ -1,22 +1,12 @@
 import { metricsV1ApiServices } from '../../api/metrics-v1-api-service.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { metricsApiName, metricsApiService } from '../../client/metrics-api-service.ts';
-import {
-  apiServices,
-  clusterRoleBindings,
-  clusterRoles,
-  deployments,
-  roleBindings,
-  serviceAccounts,
-  services,
-} from '../../client/resources.ts';
+import { apiServices } from '../../client/resources.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
-import { keepChanges } from './preserve-changes.ts';
 import { bindingObject, rbacGroup, roleObject } from './rbac-objects.ts';
 import { readyProbes } from './readiness-probes.ts';
-import type { ClusterSession } from './session.ts';
 
 export const metricsWorkload = 'coxswain-metrics-server';
 const name = metricsWorkload;
@@ -120,35 +110,4 @@ export function metricsServerObjects(node: Pick<ControlPlaneNode, 'cluster'>): r
     metricsApiService(namespace, name),
     ...metricsV1ApiServices(version, { namespace, name }),
   ];
-}
-
-const legacyKey = { namespace, name: command };
-
-/** 1.36.0 used upstream's names. A Deployment that runs upstream's image is the user's. */
-async function hasLegacyMetricsServer(session: Pick<ClusterSession, 'find'>): Promise<boolean> {
-  const [found] = (await session.find(deployments, legacyKey))?.spec?.template?.spec?.containers ?? [];
-  return found?.command?.[0] === 'coxswain' && found.image?.includes('metrics-server') !== true;
-}
-
-/**
- * Replaces the objects of 1.36.0, if there are any. The old Deployment goes last, so that an interrupted
- * run is repeated.
- */
-export async function migrateMetricsServer(session: ClusterSession, node: ControlPlaneNode): Promise<void> {
-  if (!(await hasLegacyMetricsServer(session))) return;
-  const registered = await session.find(apiServices, { name: metricsApiName });
-  const { name: service, namespace: serviceNamespace } = registered?.spec?.service ?? {};
-  if (service === command && serviceNamespace === namespace)
-    await session.remove(apiServices, { name: metricsApiName });
-  await session.apply(await keepChanges(session, metricsServerObjects(node)));
-  await Promise.all([
-    session.remove(serviceAccounts, legacyKey),
-    session.remove(services, legacyKey),
-    session.remove(clusterRoles, { name: 'system:aggregated-metrics-reader' }),
-    session.remove(clusterRoles, { name: 'system:metrics-server' }),
-    session.remove(clusterRoleBindings, { name: 'system:metrics-server' }),
-    session.remove(clusterRoleBindings, { name: 'metrics-server:system:auth-delegator' }),
-    session.remove(roleBindings, { namespace, name: 'metrics-server-auth-reader' }),
-  ]);
-  await session.remove(deployments, legacyKey);
 }

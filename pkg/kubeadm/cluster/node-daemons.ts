@@ -134,7 +134,7 @@ const kubeProxyCommand = [
   '--hostname-override=$(NODE_NAME)',
 ];
 
-/** Returns the flags that a user added to kube-proxy's DaemonSet. Releases up to 2.2.0 wrote the version flag. */
+/** Returns the flags that a user added to kube-proxy's DaemonSet. A version flag would pin its version. */
 export function addedProxyFlags(daemonSet: DaemonSet | undefined): readonly string[] {
   return (daemonSet?.spec?.template.spec?.containers[0]?.command ?? []).filter(
     (word) => word.startsWith('--') && !kubeProxyCommand.includes(word) && !word.startsWith('--emulated-version='),

@@ -13,7 +13,6 @@ import { runPhases, runPhasesOverlapping } from '../phases/phase.ts';
 import { newCertificateKey } from '../cluster/certificate-copies.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ignoredChecks } from '../preflight/run-checks.ts';
-import { formerKeyAlgorithm } from '../pki/key-algorithms.ts';
 import type { Invocation } from './invocation.ts';
 import { configDocuments, given, GivenOptions } from './config-source.ts';
 import type { OptionName } from './options.ts';
@@ -60,12 +59,14 @@ export function initDocuments(options: GivenOptions): readonly ConfigDocument[] 
   ];
 }
 
-/** Returns the settings that must match when an interrupted run is resumed. No file depends on the tokens. */
+/**
+ * Returns the settings that must match when an interrupted run is resumed. No file depends on the tokens, and keys of
+ * different algorithms work together.
+ */
 function comparable({ init, cluster, kubelet, proxy }: InitSettings): JsonObject {
   const { nodeRegistration, localAPIEndpoint } = init;
   const { ignorePreflightErrors: _, ...registration } = nodeRegistration;
-  // 2.4.0 and earlier releases recorded this algorithm, and their runs can be resumed too.
-  const recorded = { ...cluster, encryptionAlgorithm: formerKeyAlgorithm(cluster) };
+  const { encryptionAlgorithm: _algorithm, ...recorded } = cluster;
   return JSON.parse(
     JSON.stringify({ registration, localAPIEndpoint, cluster: recorded, kubelet, proxy }),
   ) as JsonObject;

@@ -17,7 +17,7 @@ import { ignoredChecks } from '../preflight/run-checks.ts';
 import { diffText, upgradePlan } from '../upgrade/plan.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext, currentVersion } from '../upgrade/upgrade-context.ts';
 import { upgradeTarget, checkGatesForTarget } from '../upgrade/version-policy.ts';
-import { withoutFormerAlgorithm } from '../upgrade/former-algorithm.ts';
+import { migrateConfiguration, migratePhase } from '../upgrade/migrations/migrations.ts';
 import type { Invocation } from './invocation.ts';
 import { GivenOptions, readConfigFile } from './config-source.ts';
 import { phaseOf } from './phase-arguments.ts';
@@ -85,12 +85,8 @@ async function open(action: Action, requested: string | undefined, invocation: I
   const cluster = await session.clusterConfiguration();
   const wanted = requested ?? section.kubernetesVersion ?? '';
   const kubelet = readYaml(await session.configMap('kubelet-config', 'kubelet')) as JsonObject;
-  const target = await targetCluster(
-    await withoutFormerAlgorithm(cluster, kubelet, plain.files),
-    wanted,
-    action,
-    plain,
-  );
+  const migrated = await migrateConfiguration(cluster, { kubelet, files: plain.files });
+  const target = await targetCluster(migrated, wanted, action, plain);
   // A worker stores no objects, and its kubelet may not ask what a downgrade would lose.
   if (endpoint !== undefined && !isAtLeast(versionOf(target), await currentVersion(plain)))
     await checkDowngrade(session.client, versionOf(target));
@@ -156,7 +152,8 @@ export async function runUpgradePhase(
   const { path, rest } = phaseOf(phases, invocation.args, `kubeadm upgrade ${action} phase`);
   const { context } = await open(action, rest[0], invocation);
   try {
-    await runPhases(phases, context, { only: [path] });
+    // The later phases know only the files and objects of this release.
+    await runPhases(phases, context, { only: path === 'preflight' ? [path] : [migratePhase.name, path] });
   } finally {
     context.session.close();
   }

@@ -1,7 +1,8 @@
 import { kubeProxyObjects } from '../cluster/node-daemons.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { componentPod, components } from '../control-plane/static-pods.ts';
-import { kubeletFlags, withoutVersionFlag } from '../kubelet/kubelet-files.ts';
+import { kubeletFlags } from '../kubelet/kubelet-files.ts';
+import { withoutVersionFlag } from '../upgrade/migrations/kubelet-version-flag.ts';
 import { nodeOf, settingsOf } from '../testing/fixture.ts';
 import { checkGatesForTarget } from '../upgrade/version-policy.ts';
 

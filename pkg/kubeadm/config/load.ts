@@ -116,7 +116,7 @@ export function upgradeSettings(documents: readonly ConfigDocument[]): UpgradeCo
   return upgrade;
 }
 
-/** Reads the ClusterConfiguration that any release since 1.36.0 stored in the ConfigMap kubeadm-config. */
+/** Reads the ClusterConfiguration of the ConfigMap kubeadm-config, which may lack its version. */
 export function storedCluster(documents: readonly ConfigDocument[]): ClusterConfiguration {
   const fields = fieldsOf(fromV1beta3(documents), 'ClusterConfiguration');
   if (fields === undefined)

@@ -27,9 +27,8 @@ export function throwFieldErrors(errors: Errors): void {
   if (errors.length > 0) throw new KubeadmError('bad-input', formatFieldErrors(errors));
 }
 
-/** AllInOne, KindAddOns and SingleEtcdMember are specific to Coxswain. */
+/** KindAddOns and SingleEtcdMember are specific to Coxswain. */
 const gates: readonly string[] = [
-  'AllInOne',
   'ControlPlaneKubeletLocalMode',
   'KindAddOns',
   'NodeLocalCRISocket',

@@ -35,29 +35,6 @@ describe('static pods', () => {
       expect(new Set(members.map((row) => value(row, flag))).size).toBe(3);
   });
 
-  test('AllInOne: one pod for all components except etcd, which has a single member', () => {
-    const node = configured(`featureGates: {AllInOne: true}
-scheduler:
-  extraArgs: [{name: v, value: "4"}]
-  extraVolumes: [{name: profiles, hostPath: /etc/profiles, mountPath: /etc/profiles}]
-`);
-    expect(podsOf(node).map(({ metadata }) => metadata.name)).toEqual(['etcd', 'kube-apiserver']);
-    expect(containersOf(node, 'etcd')).toHaveLength(1);
-    const [{ command = [], volumeMounts = [], resources } = {} as Container] = containersOf(node, 'kube-apiserver');
-    const programs = command.filter((_, i) => ['all-in-one', '--'].includes(command[i - 1] ?? ''));
-    expect(programs).toEqual(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']);
-    expect(command.at(-1)).toBe('--v=4');
-    expect(volumeMounts.map(({ mountPath }) => mountPath)).toEqual([
-      '/etc/ssl/certs',
-      '/etc/kubernetes/pki',
-      '/etc/kubernetes/controller-manager.conf',
-      '/etc/kubernetes/scheduler.conf',
-      '/etc/profiles',
-    ]);
-    expect(new Set(volumeMounts.map(({ name }) => name)).size).toBe(volumeMounts.length);
-    expect(resources?.requests).toEqual({ cpu: '550m' });
-  });
-
   test('startup probes allow as much time as kubeadm waits', () => {
     const patience = (node: ControlPlaneNode): readonly unknown[] =>
       podsOf(node).flatMap(({ spec }) => spec?.containers.map((row) => row.startupProbe?.failureThreshold) ?? []);

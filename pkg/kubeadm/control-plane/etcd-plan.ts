@@ -2,7 +2,6 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
-import { isAllInOne } from './all-in-one.ts';
 
 export interface PlannedMember {
   readonly name: string;
@@ -44,7 +43,7 @@ export function singleMember({ cluster, nodeName }: ControlPlaneNode): PlannedMe
  */
 export function newEtcdPlan(node: ControlPlaneNode): EtcdPlan {
   const single = singleMember(node);
-  const isSmall = isAllInOne(node.cluster) || node.cluster.featureGates?.['SingleEtcdMember'] === true;
+  const isSmall = node.cluster.featureGates?.['SingleEtcdMember'] === true;
   const members =
     node.cluster.controlPlaneEndpoint !== undefined || isSmall
       ? [single]

@@ -48,12 +48,7 @@ export async function writeManifest(
   context: ManifestContext,
 ): Promise<void> {
   const text = await renderManifest(component, node, etcd, context);
-  if (component !== 'etcd')
-    context.printLine(
-      text === undefined
-        ? `[control-plane] "${component}" runs in the process of "kube-apiserver"`
-        : `[control-plane] Creating static Pod manifest for "${component}"`,
-    );
+  if (component !== 'etcd') context.printLine(`[control-plane] Creating static Pod manifest for "${component}"`);
   if (text === undefined) return;
   // The manifest comes last, because a join that is run again skips this step if etcd's manifest exists.
   await recordGenerated(context.files, manifestFile(component), text);

@@ -7,7 +7,6 @@ import { kubeadmPaths } from '../config/constants.ts';
 import { localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { dataVolume, peerUrl, type EtcdPlan } from './etcd-plan.ts';
 import { controlPlaneImage, customEtcdImage } from '../plan/images.ts';
-import { inOneProcess, isAllInOne } from './all-in-one.ts';
 import { type ControlPlaneContainer, type HostMount, probes, staticPod } from '../plan/pod-parts.ts';
 
 /** One pod runs all members on this node. Each is a separate process that can fail independently. */
@@ -238,10 +237,7 @@ export function manifestFile(component: Component): string {
   return `${kubeadmPaths.manifests}/${component}.yaml`;
 }
 
-/**
- * Returns the static pod of a component. Returns undefined for external etcd, and for components that run in the
- * kube-apiserver process.
- */
+/** Returns the static pod of a component, or undefined for external etcd. */
 export function componentPod(
   component: Component,
   node: ControlPlaneNode,
@@ -250,17 +246,14 @@ export function componentPod(
   switch (component) {
     case 'etcd':
       return etcd === undefined ? undefined : etcdPod(node, etcd);
-    case 'kube-apiserver': {
-      const own = apiserver(node, etcd);
-      const row = isAllInOne(node.cluster) ? inOneProcess(own, [controllerManager(node), scheduler(node)]) : own;
-      return staticPod(component, [row], {
+    case 'kube-apiserver':
+      return staticPod(component, [apiserver(node, etcd)], {
         'kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint': localEndpoint(node.endpoint),
       });
-    }
     case 'kube-controller-manager':
-      return isAllInOne(node.cluster) ? undefined : staticPod(component, [controllerManager(node)]);
+      return staticPod(component, [controllerManager(node)]);
     case 'kube-scheduler':
-      return isAllInOne(node.cluster) ? undefined : staticPod(component, [scheduler(node)]);
+      return staticPod(component, [scheduler(node)]);
   }
 }
 

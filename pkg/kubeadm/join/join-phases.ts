@@ -254,7 +254,7 @@ export const joinPhases: readonly JoinPhase[] = [
         'mark-control-plane',
         'Label and taint the node as part of the control plane',
         async (node, context) => {
-          // A cluster of Coxswain 1.36.0 lacks the binding that this node's API server needs.
+          // This node's API server needs the binding to reach the kubelets.
           await context.session.apply([kubeletClientBinding]);
           await context.session.markControlPlane(
             node.nodeName,

@@ -67,8 +67,3 @@ export function kubeletFlags(node: {
   ];
   return `KUBELET_KUBEADM_ARGS="${withExtraArgs(flags, kubeletExtraArgs).join(' ')}"\n`;
 }
-
-/** Removes the flag with which releases up to 2.2.0 selected a version. It would override the version file. */
-export function withoutVersionFlag(flagsFile: string): string {
-  return flagsFile.replace(/ --emulated-version=[^\s"]*|--emulated-version=[^\s"]* ?/g, '');
-}

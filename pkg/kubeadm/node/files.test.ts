@@ -41,7 +41,7 @@ test('a manifest is written under a name that the kubelet skips, and leftovers a
   await written;
   watcher.close();
   expect([...seen].filter((name) => !name.startsWith('.'))).toEqual(['etcd.yaml']);
-  for (const name of ['etcd.yaml.new', '.etcd.yaml.1-0-0.tmp']) writeFileSync(path.join(root, name), 'half');
+  writeFileSync(path.join(root, '.etcd.yaml.1-0-0.tmp'), 'half');
   await files.write('/etcd.yaml', 'b');
   expect(await files.list('/')).toEqual(['etcd.yaml']);
 });

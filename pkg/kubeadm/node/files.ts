@@ -77,9 +77,8 @@ export class NodeFiles {
     const target = path.join(this.overlay ?? this.#root, file);
     await mkdir(path.dirname(target), { recursive: true });
     const base = path.basename(target);
-    // Coxswain 1.36.0 wrote NAME.new, which the kubelet reads as a second manifest.
     for (const name of await readdir(path.dirname(target)))
-      if (name === `${base}.new` || (name.startsWith(`.${base}.`) && isTemporaryName(name)))
+      if (name.startsWith(`.${base}.`) && isTemporaryName(name))
         await rm(path.join(path.dirname(target), name), { force: true });
     await replaceFile(target, content, { mode });
     this.#written.add(file);

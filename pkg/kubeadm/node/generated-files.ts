@@ -7,14 +7,14 @@ import { kubeadmPaths } from '../config/constants.ts';
 import type { NodeFiles } from './files.ts';
 
 /** The extension keeps the copies out of scripts that edit every `*.yaml` below /etc/kubernetes. */
-const copyOf = (file: string): string => `${kubeadmPaths.generated}/${basename(file)}.orig`;
+export const copyOf = (file: string): string => `${kubeadmPaths.generated}/${basename(file)}.orig`;
 
 /** Call this when you write `file`. `text` is its content without the user's edits. */
 export async function recordGenerated(files: NodeFiles, file: string, text: string): Promise<void> {
   if ((await files.readIfExists(copyOf(file))) !== text) await files.write(copyOf(file), text);
 }
 
-/** Returns undefined if the copy is damaged or missing, as on a node of 2.2.0 or an earlier release. */
+/** Returns undefined if the copy is damaged or missing. */
 export async function readGenerated(files: NodeFiles, file: string): Promise<JsonObject | undefined> {
   const text = await files.readIfExists(copyOf(file));
   const content = attempt(() => readYaml(text ?? ''));

@@ -12,9 +12,17 @@ export interface RunProgress {
   readonly secrets: { readonly token?: string; readonly certificateKey?: string };
 }
 
+/** Earlier releases recorded two more settings, on which no finished step depends. */
+function upgradeProgress(stored: RunProgress): RunProgress {
+  const { bootstrapTokens: _tokens, ...settings } = stored.settings;
+  if (!isJsonObject(settings['cluster'])) return { ...stored, settings };
+  const { encryptionAlgorithm: _algorithm, ...cluster } = settings['cluster'];
+  return { ...stored, settings: { ...settings, cluster } };
+}
+
 export async function readProgress(files: NodeFiles): Promise<RunProgress | undefined> {
   const text = await files.readIfExists(kubeadmPaths.progress);
-  return text === undefined ? undefined : (JSON.parse(text) as RunProgress);
+  return text === undefined ? undefined : upgradeProgress(JSON.parse(text) as RunProgress);
 }
 
 export async function writeProgress(files: NodeFiles, progress: RunProgress): Promise<void> {
@@ -44,9 +52,8 @@ export function checkSameRun(
   settings: JsonObject,
 ): void {
   if (before === undefined) return;
-  // 2.0.0 and earlier releases also recorded the tokens.
-  const { bootstrapTokens: _, ...recorded } = before.settings;
-  const found = before.command === command ? differences(recorded, settings) : [`the command, "${before.command}"`];
+  const found =
+    before.command === command ? differences(before.settings, settings) : [`the command, "${before.command}"`];
   if (found.length > 0)
     throw new KubeadmError(
       'preflight',

@@ -1,10 +1,10 @@
 import { formatIp } from '../../base/ip-address.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import type { ClusterConfiguration } from '../config/kinds.ts';
+import { defaultEncryptionAlgorithm } from '../config/defaults.ts';
+import { algorithmIsGiven, type ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { caSpecs, leafLifetime, leafCertificates, neededRows, readCa, writePair, type CaSpec } from './certificates.ts';
 import { contextInUse, withCurrentContext } from './kubeconfig-file.ts';
-import { formerKeyAlgorithm } from './key-algorithms.ts';
 import { kubeconfigRows } from './kubeconfigs.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
@@ -82,15 +82,16 @@ export async function renewCertificate(
   if (old === undefined) return 'missing';
   if (isExternal(row.authority, cluster, files)) return 'external';
   const authority = await readCa(row.authority, cluster, files);
-  // The components of an older cluster keep their type of key.
-  const hasFormerKey = row.isForUser !== true && old.publicKey.type !== 'rsa';
+  // A component with an ECDSA key gets another one, unless the user has chosen an algorithm.
+  const isDefault = cluster.encryptionAlgorithm === defaultEncryptionAlgorithm && cluster[algorithmIsGiven] !== true;
+  const keepsEcdsa = isDefault && row.isForUser !== true && old.publicKey.type !== 'rsa';
   const pair = await createCertificate(authority, {
     commonName: old.subject.commonName,
     organizations: old.subject.organizations.filter((group) => group !== withoutGroup),
     usages: row.usages,
     dnsNames: old.names.dnsNames,
     ipAddresses: old.names.ips.map((ip) => formatIp([...ip])),
-    keyAlgorithm: hasFormerKey ? formerKeyAlgorithm(cluster) : cluster.encryptionAlgorithm,
+    keyAlgorithm: keepsEcdsa ? 'ECDSA-P256' : cluster.encryptionAlgorithm,
     ...leafLifetime(cluster, nowMs),
   });
   if (row.place.kind === 'pair') await writePair(files, `${cluster.certificatesDir}/${row.place.base}`, pair);

@@ -79,7 +79,7 @@ function sortedByName<T extends { readonly name: string }>(items: readonly T[]):
 }
 
 /** Returns a component's flags in upstream's order: kubeadm's own by name, and then the user's. */
-export function componentFlags({ flags, settings }: ControlPlaneContainer): readonly string[] {
+function componentFlags({ flags, settings }: ControlPlaneContainer): readonly string[] {
   const sorted = flags.toSorted((left, right) => compareUtf8(flagName(left), flagName(right)));
   return withExtraArgs(sorted, settings?.extraArgs);
 }

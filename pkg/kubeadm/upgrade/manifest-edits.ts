@@ -9,7 +9,9 @@ import type { EtcdPlan } from '../control-plane/etcd-plan.ts';
 import { renderManifest } from '../control-plane/manifests.ts';
 import { manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { readGenerated } from '../node/generated-files.ts';
+import { containersOf, isComponentContainer, mapContainers, wordsOf } from './manifest-parts.ts';
 import { mergeEdits } from './merge-edits.ts';
+import { migrateManifest } from './migrations/migrations.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 
 export interface UpgradedManifest {
@@ -50,7 +52,7 @@ export async function upgradedManifest(
   return { before, generated, after: yamlText(merged), isChanged };
 }
 
-/** A manifest that was restored from a backup, or that 2.2.0 wrote after a downgrade, is no edit of the copy. */
+/** A manifest that was restored from a backup, or that another release has written since, is no edit of the copy. */
 function isOfOtherRelease(edited: JsonObject, written: JsonObject): boolean {
   const imageOf = (pod: JsonObject): string => String(containersOf(pod)[0]?.['image']);
   return imageOf(edited).includes('/coxswain:') && imageOf(edited) !== imageOf(written);
@@ -64,48 +66,26 @@ function mergePods(written: JsonObject, edited: JsonObject, next: JsonObject, is
   }));
 }
 
-function containersOf(pod: JsonObject): readonly JsonObject[] {
-  const containers = objectOrEmpty(pod['spec'])['containers'];
-  return Array.isArray(containers) ? containers.map(objectOrEmpty) : [];
-}
-
-function mapContainers(pod: JsonObject, change: (container: JsonObject) => JsonObject): JsonObject {
-  return { ...pod, spec: { ...objectOrEmpty(pod['spec']), containers: containersOf(pod).map(change) } };
-}
-
-function wordsOf({ command }: JsonObject): readonly string[] {
-  return Array.isArray(command) ? command.map(String) : [];
-}
-
 const flagName = (word: string): string => word.replace(/=.*/s, '');
 
 function withKeyedFlags(pod: JsonObject): JsonObject {
   return mapContainers(pod, (container) => ({ ...container, command: keyedFlags(wordsOf(container)) }));
 }
 
-/**
- * Groups a command's words by flag, so that each flag is merged separately. The outer key is the position of the
- * component, because an all-in-one command runs several, separated by `--`. The key `program` holds the first words.
- */
+/** Groups a command's words by flag, so that each flag is merged separately. The key `program` holds the first words. */
 function keyedFlags(words: readonly string[]): JsonObject {
-  const programs: Record<string, string[]>[] = [{}];
+  const flags: Record<string, string[]> = {};
   let key = 'program';
   for (const word of words) {
-    if (word === '--') {
-      programs.push({});
-      key = 'program';
-    } else if (word.startsWith('--')) {
-      key = flagName(word);
-    }
-    const flags = programs.at(-1) ?? {};
+    if (word.startsWith('--')) key = flagName(word);
     flags[key] = [...(flags[key] ?? []), word];
   }
-  return Object.fromEntries(programs.entries());
+  return flags;
 }
 
 /** The inverse of `keyedFlags`. */
 function commandOf(keyed: JsonObject): string[] | undefined {
-  const words = Object.values(keyed).flatMap((flags) => Object.values(objectOrEmpty(flags)).flat());
+  const words = Object.values(keyed).flat();
   return words.length === 0 ? undefined : words.map(String);
 }
 
@@ -127,38 +107,11 @@ function withoutFlags(pod: JsonObject, args: readonly Arg[]): JsonObject {
   }));
 }
 
-/** The flags that 2.2.0 and earlier releases wrote, and that an upgrade may change or remove. */
-const releaseFlags = [
-  /^--emulated-version=/,
-  /^--initial-cluster-state=/,
-  /^--restored-bump-revision=/,
-  /^--election-timeout=(1500|3000)$/,
-  /^--heartbeat-interval=(300|600)$/,
-];
-
-/** 2.3.0 and earlier releases made the system pods of a node share one containerd shim. */
-function withoutShimGroup(pod: JsonObject): JsonObject {
-  const { annotations, ...metadata } = objectOrEmpty(pod['metadata']);
-  const { 'io.containerd.runc.v2.group': _group, ...others } = objectOrEmpty(annotations);
-  return { ...pod, metadata: Object.keys(others).length === 0 ? metadata : { ...metadata, annotations: others } };
-}
-
-/**
- * 2.2.0 and earlier releases kept no copy of what they wrote. This removes what differs between releases from their
- * manifests, so that the remaining differences are the user's.
- */
+/** Without kubeadm's copy, this removes what differs between releases, so that the other differences are the user's. */
 function withoutReleaseFields(pod: JsonObject): JsonObject {
-  return mapContainers(withoutShimGroup(pod), (container) => {
-    const [launcher, ...rest] = wordsOf(container);
-    const isComponent = /^(etcd|etcd-\d+|kube-apiserver|kube-controller-manager|kube-scheduler)$/;
-    if (!isComponent.test(String(container['name']))) return container;
+  return mapContainers(migrateManifest(pod), (container) => {
+    if (!isComponentContainer(container)) return container;
     const { image: _image, livenessProbe: _live, readinessProbe: _ready, startupProbe: _start, ...others } = container;
-    const words = launcher === 'coxswain' && rest[0] !== 'all-in-one' ? rest : wordsOf(container);
-    const mounts = Array.isArray(others['volumeMounts']) ? others['volumeMounts'].map(objectOrEmpty) : [];
-    return {
-      ...others,
-      command: words.filter((word) => !releaseFlags.some((flag) => flag.test(word))),
-      volumeMounts: mounts.filter(({ name }) => name !== 'etcd-certs'),
-    };
+    return others;
   });
 }

@@ -9,7 +9,7 @@ import { addedProxyFlags } from '../cluster/node-daemons.ts';
 import { dnsAddon, isClass, isDnsReplaced, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
-import { kubeletConfiguration, withoutVersionFlag } from '../kubelet/kubelet-files.ts';
+import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
 import { startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
@@ -17,6 +17,7 @@ import { isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks, type Check } from '../preflight/run-checks.ts';
 import { backupDirectory } from './backups.ts';
 import { upgradedKubeletConfiguration } from './kubelet-edits.ts';
+import { migratePhase } from './migrations/migrations.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 import { upgradeStaticPods } from './upgrade-static-pods.ts';
 
@@ -96,7 +97,7 @@ const kubeletConfig: UpgradePhase = {
     await startKubelet(context, {
       backup: `${backupDirectory('kubeadm-kubelet-config', context)}/config.yaml`,
       ...(await upgradedKubeletConfiguration(context)),
-      flags: withoutVersionFlag(await files.read(kubeadmPaths.kubeletFlags)),
+      flags: await files.read(kubeadmPaths.kubeletFlags),
       version: versionOf(node.cluster),
     });
   },
@@ -129,7 +130,7 @@ async function mayUpgradeAddOns({ isControlPlane, session, node, printLine }: Up
   return false;
 }
 
-/** Coxswain 1.36.0 did not record the add-ons that init skipped. Such a cluster lacks the add-on's ConfigMap. */
+/** An add-on without its ConfigMap was skipped or removed, whatever the ClusterConfiguration says. */
 async function isInstalled(name: string, { session, printLine }: UpgradeContext): Promise<boolean> {
   if ((await session.find(configMaps, { namespace: 'kube-system', name })) !== undefined) return true;
   printLine(`[upgrade/addon] Skipping ${name}: its ConfigMap in kube-system does not exist, so it is not installed`);
@@ -172,13 +173,12 @@ const addon: UpgradePhase = {
         printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
-    ...addOns.map(({ name, workload, objects, migrate, upgrade }) => ({
+    ...addOns.map(({ name, workload, objects, upgrade }) => ({
       name,
       description: `Upgrade ${name} if it is installed`,
       run: async (context: UpgradeContext) => {
         const { session, node, printLine } = context;
         if (!(await mayUpgradeAddOns(context))) return;
-        await migrate?.(session, node);
         if (upgrade !== undefined) {
           const installed = await upgrade(session, node);
           if (installed.length === 0) return;
@@ -216,6 +216,7 @@ const postUpgrade: UpgradePhase = {
 /** The phases of `kubeadm upgrade apply`, which runs on the first control plane node. */
 export const upgradeApplyPhases: readonly UpgradePhase[] = [
   preflight,
+  migratePhase,
   controlPlane,
   uploadConfig,
   kubeletConfig,
@@ -225,4 +226,11 @@ export const upgradeApplyPhases: readonly UpgradePhase[] = [
 ];
 
 /** The phases of `kubeadm upgrade node`, which runs on every other node. */
-export const upgradeNodePhases: readonly UpgradePhase[] = [preflight, controlPlane, kubeletConfig, addon, postUpgrade];
+export const upgradeNodePhases: readonly UpgradePhase[] = [
+  preflight,
+  migratePhase,
+  controlPlane,
+  kubeletConfig,
+  addon,
+  postUpgrade,
+];

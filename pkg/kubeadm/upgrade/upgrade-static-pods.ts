@@ -1,20 +1,16 @@
 import { parseDurationMs } from '../../base/duration.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
-import { ignoreCodes } from '../../client/client-error.ts';
-import { pods } from '../../client/resources.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { waitFor } from '../connections/api.ts';
 import { currentEtcdPlan } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
-import { isAllInOne } from '../control-plane/all-in-one.ts';
 import { waitForComponent } from '../control-plane/wait-healthy.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { recordGenerated } from '../node/generated-files.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
-import { adminGroup } from '../config/constants.ts';
-import { kubeletClientBinding } from '../cluster/cluster-objects.ts';
 import { backUpEtcd, backupDirectory, restoreEtcd, type EtcdBackup } from './backups.ts';
 import { upgradedManifest } from './manifest-edits.ts';
+import { isPodReady, mirrorPod } from './mirror-pods.ts';
 import { type UpgradeContext, currentVersion } from './upgrade-context.ts';
 
 /** Certificates that a component reads when it starts. */
@@ -25,26 +21,15 @@ const certificatesOf: Readonly<Record<Component, readonly string[]>> = {
   'kube-scheduler': ['scheduler.conf'],
 };
 
-/** In all-in-one mode, the API server's process also runs the other components. */
-function certificatesFor(component: Component, { cluster }: UpgradeContext['node']): readonly string[] {
-  return component === 'kube-apiserver' && isAllInOne(cluster)
-    ? components.filter((each) => each !== 'etcd').flatMap((each) => certificatesOf[each])
-    : certificatesOf[component];
-}
-
 interface RunningPod {
   /** The hash of the manifest that the kubelet runs, or undefined if it runs none. */
   readonly hash: string | undefined;
   readonly isReady: boolean;
 }
 
-async function runningPod(component: Component, { session, node }: UpgradeContext): Promise<RunningPod> {
-  const name = `${component}-${node.nodeName}`;
-  const pod = await session.client.get(pods, { namespace: 'kube-system', name }).catch(ignoreCodes('notFound'));
-  return {
-    hash: pod?.metadata.annotations?.['kubernetes.io/config.hash'],
-    isReady: pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true,
-  };
+async function runningPod(component: Component, context: UpgradeContext): Promise<RunningPod> {
+  const pod = await mirrorPod(component, context);
+  return { hash: pod?.metadata.annotations?.['kubernetes.io/config.hash'], isReady: isPodReady(pod) };
 }
 
 /**
@@ -97,15 +82,11 @@ async function rollBack(replaced: ReadonlyMap<Component, string>, { files }: Upg
 /** Renews the certificates that a component reads when it starts. */
 async function renewCertificates(
   component: Component,
-  { files, node, session, printLine, clock }: UpgradeContext,
+  { files, node, printLine, clock }: UpgradeContext,
 ): Promise<void> {
-  for (const row of renewableOf(node.cluster).filter(({ name }) => certificatesFor(component, node).includes(name))) {
+  for (const row of renewableOf(node.cluster).filter(({ name }) => certificatesOf[component].includes(name))) {
     printLine(`[upgrade/staticpods] Renewing ${row.name} certificate`);
-    // Coxswain 1.36.0 put this certificate in the administrators' group. A binding replaces that group.
-    const isKubeletClient = row.name === 'apiserver-kubelet-client';
-    if (isKubeletClient) await session.apply([kubeletClientBinding]);
-    const options = { files, nowMs: clock.nowMs(), ...(isKubeletClient && { withoutGroup: adminGroup }) };
-    await renewCertificate(row, node.cluster, options);
+    await renewCertificate(row, node.cluster, { files, nowMs: clock.nowMs() });
   }
 }
 

@@ -16,9 +16,9 @@ import { components, manifestFile, type Component } from '../control-plane/stati
 import { instanceConfiguration, kubeletConfiguration } from '../kubelet/kubelet-files.ts';
 import { startKubelet } from '../kubelet/start-kubelet.ts';
 import { createFixture, nodeOf, type NodeFixture } from '../testing/fixture.ts';
-import { withoutFormerAlgorithm } from './former-algorithm.ts';
 import { upgradedKubeletConfiguration } from './kubelet-edits.ts';
 import { upgradedManifest, type UpgradedManifest } from './manifest-edits.ts';
+import { migrateConfiguration } from './migrations/migrations.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 
 const node = nodeOf();
@@ -170,16 +170,6 @@ describe('with the copy of what kubeadm wrote, an upgrade', () => {
     await edit(scheduler, /^ +- kube-scheduler$/m, '$&\n    - --v=2');
     expect(await upgraded('kube-scheduler', node.cluster)).toMatchObject({ isChanged: false });
   });
-
-  test('keeps a flag with its component in an all-in-one command', async () => {
-    const featureGates = { AllInOne: true };
-    await install({ ...node, cluster: { ...node.cluster, featureGates } });
-    await edit(apiserver, /^ +- kube-controller-manager$/m, '$&\n    - --v=2');
-    const programs = commandOf(await upgraded('kube-apiserver', { featureGates }))
-      .join(' ')
-      .split(' -- ');
-    expect(programs.map((words) => words.includes('--v=2'))).toEqual([false, true, false]);
-  });
 });
 
 describe('the stored algorithm ECDSA-P256', () => {
@@ -194,6 +184,8 @@ describe('the stored algorithm ECDSA-P256', () => {
   ])('%s', async (_, kubelet, tokenKey, encryptionAlgorithm) => {
     await fixture.files.write(`${kubeadmPaths.pki}/sa.key`, privateKeyPem(tokenKey));
     const stored = { ...node.cluster, encryptionAlgorithm: 'ECDSA-P256' } as const;
-    expect(await withoutFormerAlgorithm(stored, kubelet, fixture.files)).toMatchObject({ encryptionAlgorithm });
+    expect(await migrateConfiguration(stored, { kubelet, files: fixture.files })).toMatchObject({
+      encryptionAlgorithm,
+    });
   });
 });

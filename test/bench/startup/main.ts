@@ -11,7 +11,7 @@ import { measureOperator, operatorInputs } from './operator.ts';
 import { type Figures, print, printFigures } from './report.ts';
 import { UpstreamCluster } from './upstream/upstream-cluster.ts';
 
-const { BASELINE, CHECKOUT, COMMAND = 'create', FLAGS, PORT, QUICK, ALL_IN_ONE, IDLE } = process.env;
+const { BASELINE, CHECKOUT, COMMAND = 'create', FLAGS, PORT, QUICK, IDLE } = process.env;
 const { BENCH_ROUNDS = '1', IMAGES, MANIFESTS, OPERATOR, RESTORE, WORKERS = '0 2' } = process.env;
 const usesArchives = process.env['ARCHIVES'] === '1';
 const hasEmptyCache = usesArchives || process.env['EMPTY_CACHE'] === '1';
@@ -20,11 +20,7 @@ const wordsOf = (text: string | undefined): readonly string[] => text?.match(/\S
 
 const portFlags = PORT === undefined ? [] : [`--api-port=${PORT}`];
 /** A saved file determines the cluster's type, so only a new cluster gets these. */
-const typeFlags = [
-  ...(ALL_IN_ONE === undefined ? [] : ['--all-in-one']),
-  ...(QUICK === undefined ? [] : ['--quick', '--workers=2']),
-  ...wordsOf(FLAGS),
-];
+const typeFlags = [...(QUICK === undefined ? [] : ['--quick', '--workers=2']), ...wordsOf(FLAGS)];
 
 type Side = (round: Round) => Promise<Figures>;
 

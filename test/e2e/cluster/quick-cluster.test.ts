@@ -191,7 +191,7 @@ test('a cluster cannot be converted between kubeadm and quick', () => {
     expect.stringContaining('a quick cluster cannot be upgraded'),
     1,
   ]);
-  expect(cluster(...up, '--quick', '--all-in-one')).toEqual([
+  expect(cluster(...up, '--quick', '--runtime=docker')).toEqual([
     expect.stringContaining('a quick cluster does not support this'),
     2,
   ]);

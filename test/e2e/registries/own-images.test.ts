@@ -66,7 +66,7 @@ afterAll(async () => {
 
 describe.each([
   ['containerd', ['m-k8s', 'w1-k8s'], ['--quick', '--workers=1']],
-  ['docker', ['m-k8s'], ['--runtime=docker', '--workers=0', '--all-in-one']],
+  ['docker', ['m-k8s'], ['--runtime=docker', '--workers=0', '--etcd-members=1']],
 ])('with %s', (runtime, nodes, flags) => {
   beforeAll(async () => {
     await host.create('default', ['--registry', '--registry-login=ecr.test', `--ca=${host.caFile}`, ...flags]);

@@ -23,8 +23,8 @@ export interface ServerOptions {
   readonly etcdProgram?: string;
   /** Another kube-apiserver binary, for comparison. */
   readonly apiserverProgram?: string | undefined;
-  /** Runs controllers and scheduler too, in the process of the API server. */
-  readonly allInOne?: boolean;
+  /** Runs controllers and scheduler too. */
+  readonly hasControllers?: boolean;
   /** Fills etcd before the API server starts. */
   readonly prepareStore?: (store: EtcdClient) => Promise<void>;
 }
@@ -66,7 +66,7 @@ export class ContractServer {
     await this.#controlPlane.start();
   }
 
-  #make({ flags = [], etcdProgram, apiserverProgram, prepareStore, allInOne = false }: ServerOptions): ControlPlane {
+  #make({ flags = [], etcdProgram, apiserverProgram, prepareStore, hasControllers = false }: ServerOptions): ControlPlane {
     const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = this.#ports;
     return new ControlPlane({
       dir: this.#directory,
@@ -79,8 +79,7 @@ export class ContractServer {
       apiserverFlags: flags,
       // Another binary runs as its own version.
       sharedFlags: apiserverProgram === undefined ? emulatedVersionFlags(defaultKubernetesVersion) : [],
-      apiOnly: true,
-      oneProcess: allInOne,
+      apiOnly: !hasControllers,
       ...(prepareStore === undefined ? {} : { prepareStore: () => prepareStore(this.store) }),
     });
   }

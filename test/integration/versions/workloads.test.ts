@@ -19,7 +19,7 @@ let server: ContractServer;
 let client: YamlClient;
 
 beforeAll(async () => {
-  server = await ContractServer.start({ allInOne: true, flags: ['--disable-admission-plugins=ServiceAccount'] });
+  server = await ContractServer.start({ hasControllers: true, flags: ['--disable-admission-plugins=ServiceAccount'] });
   client = new YamlClient(server.client('json'));
   await client.create('/apis/scheduling.k8s.io/v1/priorityclasses', 'high', 'value: 10');
   await client.create('/apis/scheduling.k8s.io/v1/priorityclasses', 'middle', 'value: 5');

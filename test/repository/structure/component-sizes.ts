@@ -4,7 +4,7 @@ import { isOptional } from './optional-packages.ts';
 
 /** `coxswain` dispatches to every command. The other entries run several components in one process. */
 const all = 'coxswain';
-const combined = [all, 'all-in-one', 'single-node', 'control-plane', 'envtest-assets', 'what-if', 'check-operator'];
+const combined = [all, 'single-node', 'control-plane', 'envtest-assets', 'what-if', 'check-operator'];
 const optionalComponents = ['cri-docker', 'vpa'];
 
 const linesIn = ({ text }: SourceFile): number => text.split('\n').length - 1;

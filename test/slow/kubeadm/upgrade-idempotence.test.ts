@@ -104,6 +104,7 @@ testPhaseIdempotence('kubeadm upgrade apply', {
   context: contextOf,
   rows: {
     preflight: 'writes nothing',
+    migrate: 'writes nothing',
     'control-plane': {
       renews: true,
       keeps: { 'the disk of the data': moveEtcdData, 'a flag': extraFlag('kube-scheduler') },
@@ -177,6 +178,7 @@ testPhaseIdempotence('kubeadm upgrade node, on a worker', {
   context: (simulated, faultyRun) => contextOf(simulated, faultyRun, false),
   rows: {
     preflight: 'writes nothing',
+    migrate: 'writes nothing',
     'control-plane': 'writes nothing',
     'kubelet-config': kubeletConfig,
     addon: 'writes nothing',
@@ -216,9 +218,13 @@ test("an upgrade moves the kubelet's version from the flag of 2.2.0 to a file", 
   await files.write(kubeadmPaths.kubeletFlags, flags.replace('"\n', ' --emulated-version=1.37"\n'));
   await files.remove(kubeadmPaths.kubeletVersion);
   await runPhases(upgradeNodePhases, await contextOf(simulated, new FaultyRun(simulated.folder)), {
-    only: ['kubelet-config'],
+    only: ['migrate'],
   });
   expect(await files.read(kubeadmPaths.kubeletFlags)).toBe(flags);
+  expect(await files.read(kubeadmPaths.kubeletVersion)).toBe('1.37\n');
+  await runPhases(upgradeNodePhases, await contextOf(simulated, new FaultyRun(simulated.folder)), {
+    only: ['kubelet-config'],
+  });
   expect(await files.read(kubeadmPaths.kubeletVersion)).toBe(`${defaultKubernetesVersion}\n`);
   simulated.end();
 });
@@ -301,7 +307,7 @@ test("the API server's kubelet client certificate has a binding, and loses the a
   });
   await writePair(files, base, pair);
   await useOlderImage(simulated, 'kube-apiserver');
-  await runPhases(upgradeApplyPhases, context, { only: ['control-plane'] });
+  await runPhases(upgradeApplyPhases, context, { only: ['migrate', 'control-plane'] });
   expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
   expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);
   simulated.end();

@@ -43,8 +43,6 @@ export interface ControlPlaneOptions extends FlagOptions {
   readonly programFlags?: readonly string[];
   /** Starts only etcd and kube-apiserver, without controllers and scheduler. */
   readonly apiOnly?: boolean;
-  /** Runs kube-apiserver, kube-controller-manager and kube-scheduler in one process. */
-  readonly oneProcess?: boolean;
   /** Called to fill etcd before kube-apiserver starts. */
   readonly prepareStore?: () => Promise<void>;
   /** How long kube-apiserver may take to become ready. Default: one minute. */
@@ -88,16 +86,6 @@ export class ControlPlane {
     const etcd = this.#startEtcd();
     await this.#until(etcd, etcdReadyTimeoutMs, () => canConnect(ports.etcdClient));
     await this.#options.prepareStore?.();
-    if (this.#options.oneProcess === true) {
-      const flags = [
-        ['kube-apiserver', ...apiserverFlags(this.#options, ports.api)],
-        ['--', 'kube-controller-manager', ...controllerManagerFlags(this.#options)],
-        ['--', 'kube-scheduler', ...schedulerFlags(this.#options)],
-      ];
-      const all = this.#spawn('all-in-one', this.#ours('all-in-one', flags.flat()));
-      await this.#until(all, apiReadyTimeoutMs, () => this.#apiReady(ports.api));
-      return;
-    }
     await this.startApiServer('kube-apiserver', ports.api);
     if (this.#options.apiOnly !== true) this.startControllers();
   }

@@ -3,7 +3,6 @@ import { allPids, readValue, signalProcess } from '../../../host/proc.ts';
 
 /** The components that remember something about objects. */
 const components = [
-  'all-in-one',
   'cloud-controller-manager',
   'cluster-dns',
   'ingress-controller',

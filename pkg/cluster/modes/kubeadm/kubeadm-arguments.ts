@@ -68,14 +68,14 @@ export async function initArguments(
   settings: CompleteSpec,
   token: string,
 ): Promise<readonly string[]> {
-  const { allInOne, kubernetesVersion: version } = settings;
+  const { kubernetesVersion: version } = settings;
   const skipPhases = settings.disable.map((name) => `addon/${name}`);
   const kubernetesVersion = gitVersionOf(version);
   const { pods, services } = rangesOf(settings);
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
   const hasOneMember = settings.etcdMembers === 1 && sharedAddress === undefined;
   const featureGates = {
-    ...(allInOne ? { AllInOne: true } : hasOneMember && { SingleEtcdMember: true }),
+    ...(hasOneMember && { SingleEtcdMember: true }),
     ...(settings.kindName !== undefined && { KindAddOns: true }),
   };
   const certSANs = [...extraSans, ...internalCertificateNames(settings.kindName)];

@@ -1,19 +1,17 @@
-import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
-import type { JsonObject } from '../../base/json.ts';
-import { defaultEncryptionAlgorithm } from '../config/defaults.ts';
-import type { ClusterConfiguration } from '../config/kinds.ts';
-import { unsetKubeletFields } from '../config/unset-fields.ts';
-import type { NodeFiles } from '../node/files.ts';
+import { parsePrivateKey } from '../../../base/crypto/parse-keys.ts';
+import { defaultEncryptionAlgorithm } from '../../config/defaults.ts';
+import type { ClusterConfiguration } from '../../config/kinds.ts';
+import { unsetKubeletFields } from '../../config/unset-fields.ts';
+import type { Migration, StoredSettings } from './migration.ts';
 
 /**
  * 2.2.0 and earlier releases stored ECDSA-P256 if the user had chosen no algorithm. This replaces it with the current
- * default, so that the upgrade gives the administrators RSA keys. `kubelet` is the content of the ConfigMap
- * kubelet-config, in which those releases left out the unset fields.
+ * default, so that the upgrade gives the administrators RSA keys. Those releases are recognized by the
+ * ConfigMap kubelet-config, in which they left out the unset fields.
  */
-export async function withoutFormerAlgorithm(
+async function withoutFormerAlgorithm(
   cluster: ClusterConfiguration,
-  kubelet: JsonObject,
-  files: NodeFiles,
+  { kubelet, files }: StoredSettings,
 ): Promise<ClusterConfiguration> {
   const isFormerRelease = Object.keys(unsetKubeletFields).some((name) => !(name in kubelet));
   if (cluster.encryptionAlgorithm !== 'ECDSA-P256' || !isFormerRelease) return cluster;
@@ -23,3 +21,5 @@ export async function withoutFormerAlgorithm(
   if (tokenKey === undefined || parsePrivateKey(tokenKey).asymmetricKeyType !== 'rsa') return cluster;
   return { ...cluster, encryptionAlgorithm: defaultEncryptionAlgorithm };
 }
+
+export const defaultAlgorithm: Migration = { configuration: withoutFormerAlgorithm };
