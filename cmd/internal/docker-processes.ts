@@ -8,14 +8,12 @@ import { BuildCache } from '../../pkg/builder/build-cache.ts';
 import { connectToService } from '../../pkg/builder/engine-client.ts';
 import { forwardBuildEngine, serveBuildRelay } from '../../pkg/cluster/drivers/docker/build-relay.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
-import { openCommand } from '../../pkg/cluster/drivers/docker/container-exec.ts';
 import { offerHost } from '../../pkg/cluster/drivers/docker/offer-host.ts';
 import { relayToHost } from '../../pkg/cluster/drivers/docker/relay-to-host.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
 import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
 import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
-import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engine-objects.ts';
-import { isControlPlane } from '../../pkg/cluster-model/contracts/topology.ts';
+import { EngineObjects } from '../../pkg/cluster/drivers/docker/engine-objects.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
 import { logRotation } from '../../pkg/host/own-log.ts';
@@ -54,18 +52,17 @@ async function serveApiSocket(stateDirectory: string, port: number | undefined, 
 export function forward(stateDirectory: string): Promise<void> {
   const logger = createLogger('docker-forward');
   return runMain(logger, async (stop) => {
-    const { engine, rows, isLegacy, apiPort, forwarder } = await EngineObjects.connect(stateDirectory);
-    const row = rows.find(({ Labels }) => isControlPlane({ name: Labels[nodeLabel] ?? '' })) ?? rows[0];
+    const { engine, rows, apiPort, forwarder } = await EngineObjects.connect(stateDirectory);
+    const [row] = rows;
     if (row?.State !== 'running') return;
     const container = engine.docker.getContainer(row.Id);
-    const cluster = isLegacy ? undefined : new ClusterContainer(container, engine.label);
+    const cluster = new ClusterContainer(container, engine.label);
     const stopped = new AbortController();
     const signal = AbortSignal.any([stop, stopped.signal]);
     const abort = (): void => stopped.abort();
     container.wait({ abortSignal: signal }).then(abort, abort);
     const ports = (await container.inspect()).Config.Labels[loopbackLabel]?.match(/\d+/g) ?? [];
-    const startRelay = (): Promise<Duplex> =>
-      cluster?.open('relay-to-nodes') ?? openCommand(container, ['coxswain', 'cluster', 'relay']);
+    const startRelay = (): Promise<Duplex> => cluster.open('relay-to-nodes');
     const tilt = new TiltCluster(stateDirectory, process.env);
     await Promise.all([
       forwarder.run(
@@ -77,29 +74,27 @@ export function forward(stateDirectory: string): Promise<void> {
         signal,
       ),
       logRotation(forwarderFiles.log.pathIn(stateDirectory), new SystemClock(), logger).run(signal),
-      cluster &&
-        offerHost(
-          {
-            stateDirectory,
-            clustersDirectory: clustersDirectory(process.env),
-            fixedPorts: ports.map(Number),
-            start: () => cluster.open('internal', 'relay-to-host'),
-          },
-          { clock: new SystemClock(), logger },
-          signal,
-        ),
+      offerHost(
+        {
+          stateDirectory,
+          clustersDirectory: clustersDirectory(process.env),
+          fixedPorts: ports.map(Number),
+          start: () => cluster.open('internal', 'relay-to-host'),
+        },
+        { clock: new SystemClock(), logger },
+        signal,
+      ),
       serveApiSocket(stateDirectory, apiPort, signal).catch((err: unknown) => {
         logger.warn({ cause: errorMessage(err) }, 'cannot open the socket for other clusters');
       }),
-      cluster &&
-        forwardBuildEngine(
-          stateDirectory,
-          () => cluster.openBuildRelay(),
-          (socket) => tilt.isThisCluster(socket),
-          signal,
-        ).catch((err: unknown) => {
-          logger.warn({ cause: errorMessage(err) }, 'cannot open the socket for docker-env');
-        }),
+      forwardBuildEngine(
+        stateDirectory,
+        () => cluster.openBuildRelay(),
+        (socket) => tilt.isThisCluster(socket),
+        signal,
+      ).catch((err: unknown) => {
+        logger.warn({ cause: errorMessage(err) }, 'cannot open the socket for docker-env');
+      }),
     ]);
   });
 }

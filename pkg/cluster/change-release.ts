@@ -50,7 +50,7 @@ export interface ReleaseChange {
 /** Migrates a cluster of another release or build, so that the next start boots this one. The caller holds the lock. */
 export async function changeRelease(change: ReleaseChange): Promise<void> {
   const { stateDirectory, host, record, requested, stops } = change;
-  const options = { ...host, stateDirectory, requested };
+  const options = { ...host, stateDirectory, requested, openBackend: change.openBackend };
   if (record === undefined) return migrateLeftovers(options);
   const build = await bundleRelease(host.bundle);
   if (isOwnRelease(record) && record.build === build) return;

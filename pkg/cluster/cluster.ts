@@ -59,9 +59,9 @@ import type { PrunedImages } from '../images/retention/unused-images.ts';
 import { runPlan } from './start.ts';
 import { changeRelease, requireOwnNodes, type ReleaseChange } from './change-release.ts';
 import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';
-import { unmigratedBackend } from './migrations/unmigrated-backend.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
+import { backendOfAnyRelease } from './migrations/unmigrated-backend.ts';
 
 export type StartOptions = Partial<
   Pick<
@@ -190,7 +190,7 @@ export class LocalCluster {
       },
     };
     const context = { stateDirectory: this.stateDirectory, spec, host: this.#host, versions, migrateDisks };
-    return unmigratedBackend(context) ?? this.#host.backendOf(context);
+    return backendOfAnyRelease(context);
   }
 
   async status(): Promise<ClusterStatus> {

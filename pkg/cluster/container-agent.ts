@@ -28,6 +28,8 @@ import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backe
 import { workloadsNotReady } from './readiness/wait-for-pods.ts';
 import type { ClusterNode } from '../cluster-model/contracts/node.ts';
 import { engineHostName } from '../cluster-model/contracts/topology.ts';
+import { adoptNodes } from './migrations/node-containers/adopt-nodes.ts';
+import type { Conversion } from './migrations/node-containers/conversion.ts';
 
 const lookupMs = 5_000;
 
@@ -124,6 +126,7 @@ function methodsOf(
       const close = cluster.spec.hostLoopbackPorts.filter((port) => !ports.includes(port));
       return cluster.changeLoopbackPorts({ allow: ports, close });
     },
+    adoptNodes: (conversion: Conversion) => adoptNodes(stateDirectory, conversion, host),
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),

@@ -9,7 +9,7 @@ import { ValueMask } from './value-mask.ts';
 
 const format = 'coxswain recording';
 
-/** Increment it when a change makes the files unreadable for the releases since 1.36.0. */
+/** Increment this when the file changes its layout, and convert the earlier one in its reader. */
 const formatVersion = 1;
 
 /** What the recorder could not see. */

@@ -55,7 +55,7 @@ export function cniConfig(name: string, podRanges: readonly string[], mtu: numbe
   };
 }
 
-/** Converts the plugin that release 2.5.0 and earlier ones configured. */
+/** Converts our plugin if it still connects pods to a bridge. */
 function routed(plugin: JsonObject): JsonObject {
   const { bridge, isGateway: _isGateway, hairpinMode: _hairpinMode, ...rest } = plugin;
   return bridge === formerBridge ? { ...rest, type: 'ptp' } : plugin;

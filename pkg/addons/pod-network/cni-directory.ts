@@ -25,7 +25,7 @@ export class CniDirectory {
     return path.join(this.#directory, cniConfigName(this.#name));
   }
 
-  /** Replaces the configuration of release 2.5.0 or older with the copy that a migration has converted. */
+  /** Replaces our configuration with the copy that a migration of the node's disk has converted, if there is one. */
   async adoptConvertedConfig(): Promise<void> {
     const converted = path.join(this.#directory, '10-coxswain-routed.conflist');
     await rename(converted, await this.#configFile()).catch(ifMissing(undefined));
@@ -61,7 +61,7 @@ export class CniDirectory {
     const file = await this.#configFile();
     const current = await this.readConfig();
     const text = mergedCniConfig(cniConfig(this.#name, podRanges, mtu, isGated), current);
-    // Release 2.1.0 left a link here while there were policies, which an installer cannot follow.
+    // The installers of other plugins cannot follow a link.
     const isChanged = text !== current || (await lstat(file)).isSymbolicLink();
     if (isChanged) await replaceFile(file, text);
     this.#written = settings;

@@ -73,7 +73,7 @@ export interface StepWrites {
   readonly writes: readonly string[];
 }
 
-/** The result of a check. `--output json` prints it as it is. Reports of 2.0.0 lack the optional fields. */
+/** The result of a check. `--output json` prints it as it is. */
 export interface Report {
   readonly steps: number;
   /** The number of the operator's writes in the first reference run. */

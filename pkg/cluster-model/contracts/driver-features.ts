@@ -1,7 +1,6 @@
 /** The commands that each driver supports. The settings table says which settings it supports. */
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { ClusterError } from './cluster-error.ts';
 
 export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
 export type DriverName = (typeof driverNames)[number];
@@ -72,15 +71,6 @@ export function unsupportedError(what: string, driver: DriverName, others: reado
   const flags = others.map((other) => `--driver=${other}`).join(' or ');
   const fix = driverTraits[driver].alternatives?.[what] ?? `create the cluster with ${flags}`;
   return new OptionError(advice`${what}: not supported by the ${driver} driver; ${fix}`);
-}
-
-/** The docker driver of releases 1.36.0 and 2.0.0 created a container for each node. */
-export function legacyClusterError(what: string): ClusterError {
-  return new ClusterError(
-    'command-failed',
-    `${what}: not supported by this cluster, which release 2.0.0 or older created with a container for each node`,
-    'create a new cluster',
-  );
 }
 
 export function missingFeatureError(driver: DriverName, feature: DriverFeature): OptionError {

@@ -13,7 +13,6 @@ import { EngineObjects } from './docker/engine-objects.ts';
 import type { ClusterBackend, BackendContext } from './backend.ts';
 import { NamespacesBackend } from './namespaces/backend/namespaces-backend.ts';
 import { DockerBackend } from './docker/docker-backend.ts';
-import { legacyDockerBackend } from './legacy-docker/legacy-docker-backend.ts';
 import { driverTraits, requireFeatures, type DriverName } from '../../cluster-model/contracts/driver-features.ts';
 import { vagrantBackend } from './vagrant/vagrant-backend.ts';
 
@@ -21,10 +20,8 @@ export async function openBackend(context: BackendContext): Promise<ClusterBacke
   switch (context.spec.driver) {
     case 'namespaces':
       return new NamespacesBackend(context);
-    case 'docker': {
-      const objects = await EngineObjects.connect(context.stateDirectory);
-      return objects.isLegacy ? legacyDockerBackend(context, objects) : new DockerBackend(context, objects);
-    }
+    case 'docker':
+      return new DockerBackend(context, await EngineObjects.connect(context.stateDirectory));
     case 'vagrant':
       return vagrantBackend(context);
   }

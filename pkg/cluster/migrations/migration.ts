@@ -1,6 +1,7 @@
 import type { Progress } from '../../cluster-model/contracts/progress.ts';
 import type { ClusterSpec, CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
 import type { Installation } from '../../host/package-directory.ts';
+import type { ClusterBackend } from '../drivers/backend.ts';
 
 export interface MigrationContext extends Installation {
   readonly stateDirectory: string;
@@ -8,6 +9,8 @@ export interface MigrationContext extends Installation {
   readonly spec: CompleteSpec | undefined;
   /** The settings of this command. */
   readonly requested: ClusterSpec;
+  /** Returns the back end, as `list` and `stop` get it. */
+  readonly openBackend: () => Promise<ClusterBackend>;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }

@@ -11,6 +11,8 @@ import { replaceFixedToken } from './0010-fixed-token.ts';
 import { moveVagrantData } from './0011-vagrant-data.ts';
 import { removeUnusedFiles } from './0012-unused-files.ts';
 import { routePods } from './0013-routed-pods.ts';
+import { splitControlPlane } from './0014-all-in-one.ts';
+import { convertNodeContainers } from './0015-node-containers.ts';
 import type { Migration } from './migration.ts';
 
 /** A record has the number of the last one that has finished, counted from 1. Add new ones only at the end. */
@@ -28,4 +30,6 @@ export const migrations: readonly Migration[] = [
   moveVagrantData,
   removeUnusedFiles,
   routePods,
+  splitControlPlane,
+  convertNodeContainers,
 ];

@@ -73,11 +73,12 @@ export function completeRecord(stateDirectory: string, record: StoredRecord): Cl
   if (record.version === 3) return record;
   const hasSandbox = driverTraits[completeSpec(record.spec).driver].isSelfContained;
   const spec = hasSandbox ? withSandboxSettings(stateDirectory, record) : record.spec;
+  const etcdMembers = 'allInOne' in record.spec && record.spec.allInOne === true ? 1 : undefined;
   return {
     ...record,
     version: 3,
     ...(hasLostRecord(stateDirectory) ? ownRelease : { migration: 0 }),
-    spec: completeSpec(withChanges({ kubernetesVersion: unrecordedVersion }, spec)),
+    spec: completeSpec(withChanges({ kubernetesVersion: unrecordedVersion, etcdMembers }, spec)),
     followsOfflineVariable: spec.offline === undefined,
   };
 }
@@ -94,7 +95,7 @@ export function recordOfSandbox(stateDirectory: string): PartialRecord | undefin
     flags.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
   const spec: ClusterSpec = {
     driver: 'namespaces',
-    allInOne: value('all-in-one') === 'true',
+    etcdMembers: value('all-in-one') === 'true' ? 1 : undefined,
     disable: addOnsOfPhases(value('skip-phases')?.split(',') ?? []),
     podNetworkCidr: value('pod-network-cidr'),
     offline: !sandboxFiles.uplinkPid.existsIn(root),

@@ -10,7 +10,9 @@ import { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { installScripts } from '../drivers/namespaces/node-programs.ts';
 import { quickObjects } from '../modes/quick/quick-mode.ts';
 import { shutDown, type ShutdownResult } from '../modes/shutdown/shut-down.ts';
+import { DockerBackend } from '../drivers/docker/docker-backend.ts';
 import { formerSandbox, haltFormerSandbox, type SandboxLocation } from './0001-rename-sandbox.ts';
+import { NodeContainersBackend } from './node-containers/node-containers-backend.ts';
 
 /** Lists and stops the nodes of release 2.5.0 or older, whose files have other names. No other command gets to them. */
 class UnmigratedBackend extends NamespacesBackend {
@@ -57,8 +59,11 @@ class UnmigratedBackend extends NamespacesBackend {
   }
 }
 
-/** Returns undefined if the driver's own back end finds the nodes. */
-export function unmigratedBackend(context: BackendContext): ClusterBackend | undefined {
+/** Returns a back end that finds the nodes of any release. That is the driver's own, unless they need another. */
+export async function backendOfAnyRelease(context: BackendContext): Promise<ClusterBackend> {
   const location = context.spec.driver === 'namespaces' ? formerSandbox(context.stateDirectory) : undefined;
-  return location && new UnmigratedBackend(context, location);
+  if (location !== undefined) return new UnmigratedBackend(context, location);
+  const backend = await context.host.backendOf(context);
+  const hasNodeContainers = backend instanceof DockerBackend && backend.objects.nodeRows.length > 0;
+  return hasNodeContainers ? new NodeContainersBackend(context, backend.objects) : backend;
 }

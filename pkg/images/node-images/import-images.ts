@@ -58,6 +58,8 @@ export interface TemporaryContainerd {
   /** Its socket, as this process reaches it. */
   readonly socket: string;
   readonly run: RunBesideDaemon;
+  /** Runs ctr in the namespace of Kubernetes, and returns its output. */
+  readonly ctr: (args: readonly string[]) => Promise<string>;
 }
 
 const logFileIn = (directory: string): string => path.join(directory, 'containerd.log');
@@ -84,7 +86,9 @@ export async function withTemporaryContainerd(
     probe: [...ctr, 'version'],
     logFile: logFileIn(directory),
   };
-  await withTemporaryDaemon(daemon, (run, socketFromHere) => use({ root, socket: socketFromHere, run }));
+  await withTemporaryDaemon(daemon, (run, socketFromHere) =>
+    use({ root, socket: socketFromHere, run, ctr: (args) => run([...ctr, ...args]) }),
+  );
 }
 
 /** The kernel leaves these with the mode 000, so their owner can neither read nor remove them. No mount needs them. */

@@ -39,6 +39,8 @@ export interface TemplateOptions {
   readonly places: ImagePlaces;
   /** The containerd root with the built-in images, the layout that has them, and their hash. */
   readonly base: Readonly<Record<'root' | 'layout' | 'digest', string>>;
+  /** The names by which the nodes' disks know the built-in images. Default: those of the cluster's snapshot. */
+  readonly builtInNames?: readonly string[] | undefined;
   readonly runningNodes: () => readonly RuntimeAddress[];
   readonly progress: (detail: string) => void;
   readonly warn: (text: string) => void;
@@ -187,7 +189,10 @@ export function nodeTemplates(options: TemplateOptions): (node: string) => Promi
   return async (node) => {
     const root = await (builtIn ??= provideBuiltInTemplate(path.dirname(places.nodes), base.root, base.digest));
     const manifest = await savedManifest(places);
-    const aliases = imageAliases(manifest?.builtImages ?? [], layoutImages(base.layout).map(imageName));
+    const aliases = imageAliases(
+      options.builtInNames ?? manifest?.builtImages ?? [],
+      layoutImages(base.layout).map(imageName),
+    );
     const rows = [...replacedLayouts(places.replaced).flatMap(imagesIfPresent), ...userImages(places)];
     const wasSavedEmpty = manifest?.ownImages[node]?.length === 0 && loadedImages(places.layout).length === 0;
     if (aliases.length === 0 && (rows.length === 0 || wasSavedEmpty)) return root;

@@ -48,6 +48,27 @@ test('a snapshot of format 5 keeps its version and volumes', async () => {
   await expectSavedNote();
 });
 
+test('a saved all-in-one cluster gets an ordinary control plane, and keeps its volumes and flags', async () => {
+  await run('coxswain create --from "$SAMPLES/../792c2856/all-in-one.tar"');
+  await expectSavedNote();
+  const pods = 'coxswain kubectl -n kube-system get pods';
+  expect(await run(`${pods} -l tier=control-plane -o jsonpath='{.items[*].spec.containers[*].command[0]}'`)).toBe(
+    'etcd kube-apiserver kube-controller-manager kube-scheduler',
+  );
+  expect(await run(`${pods} -l component=kube-scheduler -o jsonpath='{..command}'`)).toContain('--v=2');
+  expect(await run('coxswain kubectl -n kube-system get configmap kubeadm-config -o yaml')).not.toContain('AllInOne');
+});
+
+test.each([
+  ['cluster.tar', ['checkpoint-cluster', 'm-k8s', 'w1-k8s']],
+  ['quick-cluster.tar', ['checkpoint-quick-cluster', 'm-k8s']],
+])('%s of release 2.5.0 keeps its fast timers, volumes and checkpoint', async (file, [prefix, ...nodes]) => {
+  await run(`coxswain create --from "$SAMPLES/../792c2856/${file}"`);
+  expect(await run('coxswain status')).toMatch(/fast timers/i);
+  await expectSavedNote();
+  await expectRollbackToSample(`$SAMPLES/../792c2856/${prefix}`, nodes);
+});
+
 test('a v1alpha1 configuration creates its cluster', async () => {
   await run('coxswain create --config "$SAMPLES/cluster-config.yaml"');
   expect(await run('coxswain list')).toMatch(/sample +Running +1\/1/);

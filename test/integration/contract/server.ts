@@ -66,7 +66,13 @@ export class ContractServer {
     await this.#controlPlane.start();
   }
 
-  #make({ flags = [], etcdProgram, apiserverProgram, prepareStore, hasControllers = false }: ServerOptions): ControlPlane {
+  #make({
+    flags = [],
+    etcdProgram,
+    apiserverProgram,
+    prepareStore,
+    hasControllers = false,
+  }: ServerOptions): ControlPlane {
     const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = this.#ports;
     return new ControlPlane({
       dir: this.#directory,

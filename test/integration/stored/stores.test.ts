@@ -12,6 +12,12 @@ import { openSavedFile } from '../../../pkg/snapshot/open-saved-file.ts';
 const samples = path.join(__dirname, '../../repository/releases/stores/b3a5255f');
 const openSample = (file: string) => openSavedFile(path.join(samples, file), 'cluster');
 
+/** Returns the settings in a record, except one that no longer exists. */
+function currentSettings(text: string): object {
+  const { allInOne: _allInOne, ...spec } = (JSON.parse(text) as { readonly spec: Record<string, unknown> }).spec;
+  return spec;
+}
+
 async function extractFile(file: string, pattern: RegExp): Promise<string> {
   const directory = temporaryDirectory('stores-');
   const names = await extractDiskFiles(await openSample(file), pattern, directory, 2 ** 24);
@@ -52,8 +58,8 @@ test.each(['coxswain-cluster.json', 'coxswain-cluster-kind.json', 'coxswain-clus
   (file) => {
     const text = readFileSync(path.join(samples, file), 'utf8');
     const record = recordFormat.decode(text);
-    expect(record).toMatchObject({ version: 2, followsOfflineVariable: false });
-    expect(record).toMatchObject(JSON.parse(text) as object);
+    expect(record).toMatchObject({ version: 3, followsOfflineVariable: false });
+    expect(record).toMatchObject({ ...(JSON.parse(text) as object), version: 3, spec: currentSettings(text) });
   },
 );
 
@@ -62,4 +68,23 @@ test('coxswain-ports.json has the ports of cluster-config.yaml', () => {
     { listenAddress: '127.0.0.1', hostPort: 18080, node: 'm-k8s', containerPort: 30080, protocol: 'TCP' },
     { listenAddress: '127.0.0.1', hostPort: 15353, node: 'w1-k8s', containerPort: 53, protocol: 'UDP' },
   ]);
+});
+
+describe('release 2.5.0', () => {
+  const directory = path.join(samples, '../792c2856');
+
+  test.each([
+    ['cluster.tar', 6, ['m-k8s', 'w1-k8s']],
+    ['quick-cluster.tar', 6, ['m-k8s']],
+    ['all-in-one.tar', 5, ['m-k8s']],
+  ])('%s opens as format %i, with its nodes', async (file, version, names) => {
+    const { manifest } = await openSavedFile(path.join(directory, file), 'cluster');
+    expect(manifest.version).toBe(version);
+    expect(manifest.nodes.map(({ name }) => name)).toEqual(names);
+  });
+
+  test.each(['coxswain-cluster.json', 'coxswain-quick-cluster.json'])('the record %s keeps its settings', (file) => {
+    const text = readFileSync(path.join(directory, file), 'utf8');
+    expect(recordFormat.decode(text)?.spec).toMatchObject(currentSettings(text));
+  });
 });

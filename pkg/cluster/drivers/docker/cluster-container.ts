@@ -29,17 +29,18 @@ export class ClusterContainer {
     this.#label = label;
   }
 
-  get #directory(): string {
+  /** The cluster's directory in the volume. */
+  get directory(): string {
     return clusterDirectory(this.#label);
   }
 
   /** The containers of other clusters see this file at the same path. */
   get transferFile(): string {
-    return `${this.#directory}/transfer.tar`;
+    return `${this.directory}/transfer.tar`;
   }
 
   get installationDirectory(): string {
-    return `${this.#directory}/installation`;
+    return `${this.directory}/installation`;
   }
 
   /** Whether the volume has a copy of this installation. The container may be stopped. */
@@ -67,11 +68,11 @@ export class ClusterContainer {
   }
 
   openBuildRelay(): Promise<Duplex> {
-    return this.open('internal', 'build-relay', `--state-dir=${this.#directory}/state`);
+    return this.open('internal', 'build-relay', `--state-dir=${this.directory}/state`);
   }
 
   nodesOf(states: readonly NodeState[]): readonly NestedNode[] {
-    const shell = containerCommand(this.#label, 'shell', `--state-dir=${this.#directory}/state`);
+    const shell = containerCommand(this.#label, 'shell', `--state-dir=${this.directory}/state`);
     return states.map((state) => {
       const { name } = state;
       return new NestedNode(state, this.container, [...shell, name, '--'], (method, params) =>

@@ -15,7 +15,7 @@ function subnetsOf({ IPAM }: Docker.NetworkInspectInfo): readonly string[] {
   return (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []);
 }
 
-export async function subnetOf(docker: NetworkEngine, id: string): Promise<string> {
+async function subnetOf(docker: NetworkEngine, id: string): Promise<string> {
   return subnetsOf(await docker.getNetwork(id).inspect()).find((subnet) => !subnet.includes(':')) ?? '';
 }
 

@@ -113,13 +113,13 @@ export function specsInContainer(
 /** Runs a cluster in one container, and passes each operation to the namespaces back end there. */
 export class DockerBackend implements ClusterBackend {
   readonly #context: BackendContext;
-  readonly #objects: EngineObjects;
+  readonly objects: EngineObjects;
   readonly #driver: DockerDriver;
   /** Set once this command has started the container. */
   #container: ClusterContainer | undefined;
   constructor(context: BackendContext, objects: EngineObjects) {
     this.#context = context;
-    this.#objects = objects;
+    this.objects = objects;
     const { spec } = withoutGoneCas(context.spec);
     this.#driver = new DockerDriver({ ...context.host, stateDirectory: context.stateDirectory, spec }, objects);
   }
@@ -144,14 +144,14 @@ export class DockerBackend implements ClusterBackend {
 
   async status(): Promise<ClusterStatus> {
     const nodes = (await (await this.#driver.runningContainer())?.nodes()) ?? [];
-    const { rows, engine } = this.#objects;
+    const { rows, engine } = this.objects;
     const exists = rows.length > 0 || engine.image !== undefined;
     const state = nodes.some(({ isUp }) => isUp) ? 'running' : exists ? 'stopped' : 'none';
     return { state, nodes, holdsApiPort: rows[0]?.State === 'running' };
   }
 
   publishedPorts(): readonly ForwardedPort[] {
-    return this.#objects.forwarder.ports();
+    return this.objects.forwarder.ports();
   }
 
   require(feature: DriverFeature): void {
@@ -163,7 +163,7 @@ export class DockerBackend implements ClusterBackend {
   }
 
   async #outliveLogout(): Promise<void> {
-    if (!isUserService(await this.#objects.facts(), this.#objects.engine.address)) return;
+    if (!isUserService(await this.objects.facts(), this.objects.engine.address)) return;
     const notice = await outliveLogout(this.#context.stateDirectory);
     if (notice !== undefined) this.#context.host.progress.note(notice);
   }
@@ -187,7 +187,7 @@ export class DockerBackend implements ClusterBackend {
     const { stateDirectory, spec } = this.#context;
     const container = must(this.#container, 'the container starts first');
     const { transferFile } = container;
-    const { reachesHostLoopback } = await this.#objects.facts();
+    const { reachesHostLoopback } = await this.objects.facts();
     const params = {
       ...specsInContainer(spec, request),
       isReset: request.plan === 'reset',
@@ -205,7 +205,7 @@ export class DockerBackend implements ClusterBackend {
     const apiServer = `https://127.0.0.1:${apiPort}`;
     const connection = withServer(kubeconfig, apiServer);
     await saveConnection(stateDirectory, connection, this.#context.host.print);
-    await this.#objects.forwarder.publish(connection, nodes);
+    await this.objects.forwarder.publish(connection, nodes);
     // A reset returns to the nodes of a snapshot, which only the container has.
     const actual = { ...specOfNodes(nodes), apiPort };
     return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };
@@ -240,12 +240,12 @@ export class DockerBackend implements ClusterBackend {
         if (!force) throw err;
         print(`Warning: ${errorMessage(err)}`);
       }));
-    await this.#objects.halt();
+    await this.objects.halt();
     return result ?? { isInterrupted: false, isForced: force };
   }
 
   delete(options: DownOptions): Promise<void> {
-    return this.#objects.remove(options);
+    return this.objects.remove(options);
   }
 
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {
@@ -275,7 +275,7 @@ export class DockerBackend implements ClusterBackend {
   async upgrade(kubernetesVersion: KubernetesVersion | undefined): Promise<void> {
     const container = await this.#running();
     await this.#driver.update(container);
-    const { reachesHostLoopback } = await this.#objects.facts();
+    const { reachesHostLoopback } = await this.objects.facts();
     await this.#call(container, 'upgrade', { kubernetesVersion, reachesHostLoopback }).finally(() =>
       this.#recordVersions(container),
     );
@@ -304,7 +304,7 @@ export class DockerBackend implements ClusterBackend {
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
     const { env, signal } = this.#context.host;
-    const { architecture } = await this.#objects.facts();
+    const { architecture } = await this.objects.facts();
     return (await this.#images(progress)).load(sources, { architecture, env, signal, progress });
   }
 

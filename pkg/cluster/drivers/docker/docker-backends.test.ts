@@ -1,6 +1,5 @@
 import { createServer, type Server } from 'node:http';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../../cluster.ts';
@@ -39,9 +38,10 @@ const cluster = () => new LocalCluster(path.join(directory, 'state'), quietHost(
 const open = (spec: ClusterSpec = {}) => cluster().open(completeSpec({ ...spec, driver: 'docker' }));
 const legacyLabels = { 'io.coxswain.machine': 'm-k8s', 'io.coxswain.ip': '172.18.0.10', 'io.coxswain.port': '7443' };
 
-test('a cluster of release 2.0.0 reports the nodes and the API port of its containers', async () => {
+test('a cluster of release 2.0.0 reports its containers as nodes', async () => {
   containers = [{ Id: 'a', State: 'running', Labels: legacyLabels }];
-  expect(await (await open()).status()).toMatchObject({ state: 'running', unrecorded: { apiPort: 7443, workers: 0 } });
+  const nodes = [{ name: 'm-k8s', ip: '172.18.0.10', isUp: true }];
+  expect(await cluster().statusOfAnyRelease()).toMatchObject({ state: 'running', nodes });
 });
 
 test('a cluster whose container has exited counts as stopped', async () => {
@@ -49,25 +49,12 @@ test('a cluster whose container has exited counts as stopped', async () => {
   expect(await (await open()).status()).toEqual({ state: 'stopped', nodes: [], holdsApiPort: false });
 });
 
-test.each<[ClusterSpec, string]>([
-  [{ mounts: [{ hostPath: tmpdir(), nodePath: '/src', readOnly: false }] }, 'changing --mount'],
-  [{ registryPort: 5001 }, 'changing --registry'],
-  [{ hostLoopbackPorts: [80] }, '--host-loopback-port'],
-  [{ extraCniPlugins: true }, '--extra-cni-plugins'],
-])('a cluster of release 2.0.0 rejects what needs other containers (%#)', async (spec, message) => {
-  containers = [{ Id: 'a', State: 'exited', Labels: legacyLabels }];
-  await expect((await open(spec)).check()).rejects.toThrow(`${message}: not supported by this cluster`);
-});
-
-test('a cluster of release 2.0.0 accepts a change of its Kubernetes version', async () => {
-  containers = [{ Id: 'a', State: 'exited', Labels: legacyLabels }];
-  await expect(cluster().upgrade('1.37')).rejects.toThrow('the cluster is not running');
-});
-
-test('a cluster of release 2.0.0 rejects the commands that it lacks', async () => {
-  containers = [{ Id: 'a', State: 'running', Labels: legacyLabels }];
-  for (const command of [() => cluster().upgrade(), () => cluster().reset(), () => cluster().save('a.tar')])
-    await expect(command()).rejects.toThrow('not supported by this cluster, which release 2.0.0 or older created');
+test("a cluster of release 2.0.0 counts as stopped while it is converted, although the cluster's container runs", async () => {
+  containers = [
+    { Id: 'a', State: 'exited', Labels: legacyLabels },
+    { Id: 'b', State: 'running', Labels: { 'io.coxswain.port': '7443' } },
+  ];
+  expect(await cluster().statusOfAnyRelease()).toMatchObject({ state: 'stopped', holdsApiPort: true });
 });
 
 test("a damaged record of the engine is an error only if the cluster's container is not found", async () => {

@@ -9,14 +9,16 @@ import { removeNodeImages } from './image-names.ts';
 import { PortForwarder } from './port-forwarder.ts';
 import { removeClusterData } from './volume.ts';
 
-/** Only the container of a node has this label. Its value is the node's name. */
+/** A container with this label is a single node, which a migration converts. The value is the node's name. */
 export const nodeLabel = 'io.coxswain.machine';
 
 /** A cluster's containers and network in its engine, and the process that forwards their ports. */
 export class EngineObjects {
   readonly forwarder: PortForwarder;
-  /** The containers at the last listing. */
+  /** The cluster's container, if it existed at the last listing. */
   rows: readonly Docker.ContainerInfo[] = [];
+  /** The containers with `nodeLabel`. They are stopped and removed with the cluster's. */
+  nodeRows: readonly Docker.ContainerInfo[] = [];
   engine: ClusterEngine;
   readonly #stateDirectory: string;
   #facts: EngineFacts | undefined;
@@ -34,12 +36,15 @@ export class EngineObjects {
 
   async list(): Promise<readonly Docker.ContainerInfo[]> {
     const { docker, label } = this.engine;
-    return (this.rows = await docker.listContainers({ all: true, filters: labelFilter(label) }));
+    const rows = await docker.listContainers({ all: true, filters: labelFilter(label) });
+    this.nodeRows = rows.filter(({ Labels }) => nodeLabel in Labels);
+    this.rows = rows.filter((row) => !this.nodeRows.includes(row));
+    return this.rows;
   }
 
-  /** Whether release 2.0.0 or older created the cluster, with a container for each node. */
-  get isLegacy(): boolean {
-    return this.rows.some(({ Labels }) => nodeLabel in Labels);
+  async #allContainers(): Promise<readonly Docker.Container[]> {
+    await this.list();
+    return [...this.rows, ...this.nodeRows].map(({ Id }) => this.engine.docker.getContainer(Id));
   }
 
   /** The port of the engine's host at which the containers publish the API server. */
@@ -58,18 +63,18 @@ export class EngineObjects {
   }
 
   async halt(): Promise<void> {
-    await Promise.all((await this.list()).map(({ Id }) => killContainer(this.engine.docker.getContainer(Id))));
+    await Promise.all((await this.#allContainers()).map(killContainer));
     await this.forwarder.cleanUp();
   }
 
   async remove({ purge, keepsSharedImages = false }: DownOptions): Promise<void> {
     const { docker, label, image } = this.engine;
-    const rows = await this.list();
-    await Promise.all(rows.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
+    const containers = await this.#allContainers();
+    await Promise.all(containers.map((container) => container.remove({ force: true, v: true })));
     for (const { Id } of await docker.listNetworks({ filters: labelFilter(label) }))
       await docker.getNetwork(Id).remove();
     await this.forwarder.cleanUp();
-    const used = this.isLegacy ? undefined : (rows[0]?.ImageID ?? image);
+    const used = this.rows[0]?.ImageID ?? image;
     if (used !== undefined) await removeClusterData(docker, label, used, purge && !keepsSharedImages);
     if (purge) await this.#removeBuilds(keepsSharedImages);
     await stateFiles.engine.remove(this.#stateDirectory);

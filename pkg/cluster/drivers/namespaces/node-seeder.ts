@@ -1,6 +1,6 @@
 import type { NodeSpec } from '../../../cluster-model/contracts/topology.ts';
 import { ImageStore } from '../../../images/node-images/image-store.ts';
-import { nodeTemplates } from '../../../images/node-images/node-template.ts';
+import { nodeTemplates, type TemplateOptions } from '../../../images/node-images/node-template.ts';
 import { isSeeded, seedImages } from '../../../images/node-images/seed-images.ts';
 import { imagePlaces } from '../../../images/store/cluster-images.ts';
 import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../../cluster-model/state/layout.ts';
@@ -12,7 +12,7 @@ import type { SandboxConfig } from './sandbox-config.ts';
 /** Gives the container runtime of a stopped node its first images. Does nothing if the node has them. */
 export type NodeSeeder = (node: Pick<NodeSpec, 'name'>) => Promise<void>;
 
-interface SeederOptions extends Pick<SandboxConfig, 'nodes' | 'runtime'> {
+interface SeederOptions extends Pick<SandboxConfig, 'nodes' | 'runtime'>, Pick<TemplateOptions, 'builtInNames'> {
   readonly stateDirectory: string;
   /** The OCI layout with the built-in images. */
   readonly images: string;
@@ -35,6 +35,7 @@ export async function prepareNodeSeeder(options: SeederOptions): Promise<NodeSee
   const nodeTemplate = nodeTemplates({
     places: imagePlaces(stateDirectory),
     base: { root: store.template, layout: images, digest },
+    builtInNames: options.builtInNames,
     runningNodes: () => runningRuntimes(root),
     progress,
     warn,

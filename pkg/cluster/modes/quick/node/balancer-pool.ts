@@ -10,7 +10,7 @@ export async function createBalancerPool(client: Pick<ApiClient, 'raw'>, address
   await client.raw('POST', configMapsPath, pool);
 }
 
-/** A container of release 2.3.0 or older saved no pool. Call this when the cluster's webhooks respond. */
+/** Adds the pool to a restored cluster that has none. Call this when the cluster's webhooks respond. */
 export async function addMissingBalancerPool(
   client: Pick<ApiClient, 'raw'>,
   addresses: string,
