@@ -3,7 +3,7 @@ import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts'
 import { isControlPlane, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
 import { specOfNodes, withChanges, type CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
 import { withoutGoneCas } from '../../../host/host-paths.ts';
-import type { BackendContext, ClusterStatus } from '../../drivers/backend.ts';
+import type { BackendContext, ClusterStatus, StartRequest } from '../../drivers/backend.ts';
 import type { ClusterContainer } from '../../drivers/docker/cluster-container.ts';
 import { labelFilter } from '../../drivers/docker/cluster-engine.ts';
 import { containerName, portLabel } from '../../drivers/docker/container-config.ts';
@@ -40,6 +40,12 @@ export class NodeContainersBackend extends DockerBackend {
     const { stateDirectory, host } = this.#context;
     const driver = { nodes: () => this.#nodes(), halt: () => this.objects.halt() };
     return shutDown({ ...host, stateDirectory, driver, mode: {}, clock: new SystemClock() }, host, force);
+  }
+
+  /** Without a record and a kubeconfig, the migration does not look for the nodes. A start would create new ones. */
+  override async provideDisks(request: StartRequest): Promise<void> {
+    await this.convert();
+    await super.provideDisks(request);
   }
 
   /** Returns the settings, with those that only the containers have. */

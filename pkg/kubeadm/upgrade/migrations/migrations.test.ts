@@ -79,7 +79,7 @@ describe.each(['2.0.0', '2.5.0'])('the all-in-one control plane of %s', (release
       await files.remove(file);
       await files.remove(copyOf(file));
     }
-    await files.write(apiServerFile, original.replace(/^ +- kube-controller-manager$/m, '$&\n    - --v=4'));
+    await files.write(apiServerFile, original.replace(/^( +)- kube-controller-manager$/m, '$&\n$1- --v=4'));
     if (release !== '2.0.0') await files.write(copyOf(apiServerFile), original);
   });
 
@@ -114,13 +114,12 @@ describe.each(['2.0.0', '2.5.0'])('the all-in-one control plane of %s', (release
 
   test('is split in the same way after an interruption at any write', async () => {
     const { files } = context;
-    let allowedWrites = 0;
-    for (let isDone = false; !isDone; allowedWrites++) {
+    for (let allowedWrites = 0; allowedWrites <= 2 * sharedComponents.length; allowedWrites++) {
       let writes = 0;
       const write = (file: string, text: string): Promise<void> =>
         writes++ < allowedWrites ? files.write(file, text) : Promise.reject(new Error('killed'));
       const splitting = splitAllInOneManifests({ readIfExists: (file) => files.readIfExists(file), write });
-      isDone = await splitting.catch(() => false);
+      await splitting.catch(() => undefined);
     }
     for (const component of sharedComponents) {
       expect((await readContainer(component))?.command?.[1]).toBe(component);
