@@ -53,11 +53,7 @@ test('flags override the values of a file and add to its lists', () => {
   });
 });
 
-test('--driver accepts "lab", and the help shows only current names', () => {
-  expect(['--driver=lab', '--driver=namespaces'].map((flag) => specOf(flag).driver)).toEqual([
-    'namespaces',
-    'namespaces',
-  ]);
+test('the help shows only current names', () => {
   const help = [overview(), componentsHelp(), commandHelp('create', commands.create)].join('');
   expect(help).not.toMatch(/\b(lab|page|play|machines?)\b/);
 });

@@ -18,13 +18,13 @@ function withCacheFrom(floor: number, transport: Transport): Transport {
     send: async (request) => {
       const revision = Number(/watch=1&resourceVersion=(\d+)/.exec(request.path)?.[1] ?? floor);
       return revision < floor
-        ? { status: 200, header: () => undefined, body: expired(revision) }
+        ? { status: 200, header: () => undefined, headers: () => [], body: expired(revision) }
         : transport.send(request);
     },
   };
 }
 
-const namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} });
+const namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} }) as const;
 
 test('starts where the server can watch, if it can list older revisions', async () => {
   const controlPlane = await startControlPlane({ controllers: [], scheduler: false });

@@ -55,13 +55,8 @@ export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
   },
 };
 
-/** Returns the driver with this name. "lab" is the former name of the namespaces driver. */
-export function findDriver(name: unknown): DriverName | undefined {
-  return name === 'lab' ? 'namespaces' : driverNames.find((driver) => driver === name);
-}
-
 export function parseDriver(name: string): DriverName {
-  const driver = findDriver(name);
+  const driver = driverNames.find((known) => known === name);
   if (driver === undefined) throw new OptionError(`must be one of ${driverNames.join(', ')}, not "${name}"`);
   return driver;
 }

@@ -124,7 +124,9 @@ test('Make targets, Make variables and Jest paths exist', () => {
     if (value !== undefined) return new RegExp(`\\b${name}\\b`).test(scripts);
     return new RegExp(`^(?:[\\w-]+ )*${name}(?: [\\w-]+)*:`, 'm').test(makefile);
   };
-  const problems = handwritten.flatMap((document) => {
+  // The changelog names the targets of each release.
+  const current = handwritten.filter((document) => document !== 'docs/CHANGELOG.md');
+  const problems = current.flatMap((document) => {
     const known = [...testFiles, ...filesCreatedBy(document)];
     const code = [
       ...blocksOf(document).map(({ text }) => text),
