@@ -1,3 +1,4 @@
+import { advice, setting } from '../../pkg/base/advice.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import type { JsonObject } from '../../pkg/base/json.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
@@ -18,7 +19,7 @@ export function checkKubeadmPatches({ kubeadmPatches = [], quick }: ClusterSpec)
   if (quick === true && kubeadmPatches.length > 0) {
     const problem = 'a quick cluster does not use kubeadm, so it supports only flags and volumes';
     throw new OptionError(
-      `kubeadmConfigPatches: ${problem}; remove the other fields and apiServerAddress, or omit --quick`,
+      advice`kubeadmConfigPatches: ${problem}; remove the other fields and apiServerAddress, or omit ${setting('quick')}`,
     );
   }
   const empty = kubeadmKinds.map((kind) => ({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind }));

@@ -1,5 +1,5 @@
 /** Commands that report on the host and the installation. */
-import { advice, coxswain } from '../../pkg/base/advice.ts';
+import { advice, type Advice, coxswain, formatAdvice } from '../../pkg/base/advice.ts';
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
@@ -26,7 +26,7 @@ export function version(line: CommandLine, session: Session): void {
 }
 
 function checkLines({ name, status, detail, fix }: HostCheck): string {
-  return `  ${status.padEnd(8)}${name}: ${detail}\n${fix === undefined || status === 'ok' ? '' : `          fix: ${fix}\n`}`;
+  return `  ${status.padEnd(8)}${name}: ${detail}\n${fix === undefined || status === 'ok' ? '' : `          fix: ${formatAdvice(fix)}\n`}`;
 }
 
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
@@ -37,7 +37,11 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
   );
   const chosen = bestDriver(drivers)?.name;
   if (chosen === undefined) process.exitCode = 1;
-  if (format === 'json') return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));
+  if (format === 'json') {
+    const withTextFixes = (key: string, value: unknown): unknown =>
+      key === 'fix' && value !== undefined ? formatAdvice(value as Advice) : value;
+    return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, withTextFixes, 2));
+  }
   for (const { name, checks } of drivers)
     session.print(`Driver ${driverTitle(name)}\n${checks.map(checkLines).join('')}`);
   const create = coxswain('create', ...(requested === undefined ? [] : [`--driver=${requested}`]));

@@ -382,7 +382,7 @@ export class LocalCluster {
         if (wanted !== undefined || !needsUpgrade) await started.backend.upgrade(wanted);
         return;
       }
-      for (const warning of await backend.check()) this.#host.print(`Warning: ${warning}`);
+      for (const warning of await backend.check()) this.#host.print(advice`Warning: ${warning}`);
       await backend.upgrade(wanted);
     });
   }

@@ -4,6 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { advice, type Advice } from '../base/advice.ts';
 import { assert, must } from '../base/assert.ts';
 import { OptionError } from '../base/option-error.ts';
 import { untilAborted } from '../base/signals.ts';
@@ -65,10 +66,10 @@ async function findHost({ offline }: ClusterSpec, engine: AgentEngine): Promise<
 }
 
 /** Returns what the engine's kernel lacks. The host cannot try that kernel itself. */
-async function kernelWarnings(stateDirectory: string): Promise<readonly string[]> {
+async function kernelWarnings(stateDirectory: string): Promise<readonly Advice[]> {
   return (await namespaceHostChecks(stateDirectory))
     .filter(({ name, status }) => status === 'warning' && name === 'packet rules')
-    .map(({ name, detail, fix }) => `Warning: ${name} on the engine's host: ${detail}; ${fix}`);
+    .map(({ name, detail, fix = '' }) => advice`Warning: ${name} on the engine's host: ${detail}; ${fix}`);
 }
 
 async function openNamespaces(cluster: LocalCluster): Promise<NamespacesBackend> {
@@ -192,7 +193,7 @@ export async function runAgent(): Promise<void> {
     const run = must(methods[method], unknownMethodMessage) as (params: unknown) => Promise<unknown>;
     send({ type: 'result', value: await run(params) });
   } catch (err) {
-    if (err instanceof OptionError) send({ type: 'bad-option', text: err.message });
+    if (err instanceof OptionError) send({ type: 'bad-option', text: err.advice });
     else if (err instanceof ClusterError) send({ type: 'error', code: err.code, text: err.message, fix: err.advice });
     else throw err;
   } finally {

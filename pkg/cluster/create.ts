@@ -1,7 +1,7 @@
 /** The one way to create a cluster. The commands, `coxswain kind` and the library only translate their input. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { aboutCluster, advice, coxswain, type Advice } from '../base/advice.ts';
+import { aboutCluster, advice, type Advice, coxswain } from '../base/advice.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { checkSpec, ignoredSettings, type ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
 import { profiles, type Profile } from '../cluster-model/settings/profiles.ts';

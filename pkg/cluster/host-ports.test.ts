@@ -35,7 +35,9 @@ beforeEach(() => writePortMappings(stateDirectory, mappings));
 
 test('without an engine, one command allows all privileged ports', async () => {
   jest.mocked(connectEngine).mockRejectedValue(new Error('none'));
-  expect(await publishMappings(cluster, mappings)).toEqual([expect.stringContaining('127.0.0.1:443 and 127.0.0.1:80')]);
+  expect(await publishMappings(cluster, mappings)).toEqual([
+    { problem: expect.stringContaining('127.0.0.1:443 and 127.0.0.1:80') },
+  ]);
   expect(await privilegedPortsFix(cluster.backend, 'linux')).toBe(command);
   expect(await privilegedPortsFix(cluster.backend, 'darwin')).not.toContain('sysctl');
 });
@@ -50,6 +52,6 @@ test('an engine publishes the privileged ports', async () => {
 test('if the engine fails, its reason and the command are shown', async () => {
   jest.mocked(connectEngine).mockResolvedValue(engine);
   jest.mocked(startPortRelay).mockRejectedValue(new Error('it is rootless'));
-  expect(await publishMappings(cluster, mappings)).toEqual([expect.stringContaining('it is rootless')]);
+  expect(await publishMappings(cluster, mappings)).toEqual([{ problem: expect.stringContaining('it is rootless') }]);
   expect(await privilegedPortsFix(cluster.backend, 'linux')).toBe(command);
 });

@@ -1,7 +1,7 @@
 /** Checks that the host can provide the ports of a cluster, and waits until its port mappings are published. */
 import { utimes } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { advice, type Advice, coxswain } from '../base/advice.ts';
+import { advice, type Advice, coxswain, setting } from '../base/advice.ts';
 import { errorCode, errorMessage } from '../base/errors.ts';
 import { isFreePort } from '../base/http/free-port.ts';
 import type { Environment } from '../host/host-user.ts';
@@ -61,8 +61,8 @@ function unavailablePortError(mapping: PortMapping, code: string): ClusterError 
     'port-taken',
     `cannot listen on ${hostEndOf(mapping)}: ${isInUse ? 'the port is in use' : `this host does not have that address (${code})`}`,
     isInUse
-      ? 'choose another host port with --port, or stop the process that uses this one'
-      : 'choose an address of this host with --port, such as 127.0.0.1',
+      ? advice`choose another host port with ${setting('port')}, or stop the process that uses this one`
+      : advice`choose an address of this host with ${setting('port')}, such as 127.0.0.1`,
   );
 }
 
@@ -158,14 +158,21 @@ async function publishThroughEngine(
   }
 }
 
-/** Waits until the mappings are in effect. Returns warnings about those that are not published. */
+interface PortProblem {
+  readonly problem: string;
+  readonly fix?: Advice;
+}
+
+/** Waits until the mappings are in effect. Returns why some are not published. */
 export async function publishMappings(
   cluster: MappedCluster,
   mappings: readonly PortMapping[],
-): Promise<readonly Advice[]> {
+): Promise<readonly PortProblem[]> {
   if (!(await waitForMappings(cluster, mappings)))
-    return [advice`the port mappings are not in effect; run ${coxswain('stop')} and ${coxswain('start')}`];
-  const warnings: Advice[] = [];
+    return [
+      { problem: 'the port mappings are not in effect', fix: advice`run ${coxswain('stop')} and ${coxswain('start')}` },
+    ];
+  const warnings: PortProblem[] = [];
   const denied: PortMapping[] = [];
   for (const mapping of mappings.filter((each) => rowOf(cluster, each)?.port === undefined)) {
     const code = await listenError(mapping);
@@ -173,15 +180,16 @@ export async function publishMappings(
     if (code === undefined || rowOf(cluster, mapping)?.port !== undefined) continue;
     if (code === 'EACCES') denied.push(mapping);
     else
-      warnings.push(
-        advice`${hostEndOf(mapping)} is not published: it is not available on this host; free it, then run ${coxswain('start')}`,
-      );
+      warnings.push({
+        problem: `${hostEndOf(mapping)} is not published: it is not available on this host`,
+        fix: advice`free it, then run ${coxswain('start')}`,
+      });
   }
   const reason = denied.length === 0 ? undefined : await publishThroughEngine(cluster, mappings, denied);
   if (reason === undefined) return warnings;
   return [
     ...warnings,
-    `cannot publish ${denied.map(hostEndOf).join(' and ')}: only root may listen there, and ${reason}`,
+    { problem: `cannot publish ${denied.map(hostEndOf).join(' and ')}: only root may listen there, and ${reason}` },
   ];
 }
 

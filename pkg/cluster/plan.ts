@@ -1,5 +1,5 @@
 /** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
-import { advice, coxswain } from '../base/advice.ts';
+import { advice, coxswain, setting } from '../base/advice.ts';
 import { isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
 import type { ClusterStatus, StartRequest } from './drivers/backend.ts';
@@ -185,7 +185,7 @@ function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: Comple
     throw new ClusterError(
       'boot-failed',
       'the existing cluster is not a quick cluster',
-      advice`omit --quick to keep using it, ${orDelete}`,
+      advice`omit ${setting('quick')} to keep using it, ${orDelete}`,
     );
   }
   if (controlPlanes !== undefined && controlPlanes !== present.controlPlanes) {
@@ -193,7 +193,7 @@ function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: Comple
     throw new ClusterError(
       'boot-failed',
       `the existing cluster has ${present.controlPlanes} control-plane ${nodes}, not ${controlPlanes}`,
-      advice`omit --control-planes to keep using it, ${orDelete}`,
+      advice`omit ${setting('control-planes')} to keep using it, ${orDelete}`,
     );
   }
 }
@@ -203,7 +203,7 @@ function rejectOtherApiPort({ apiPort }: ClusterSpec, present: CompleteSpec): vo
   throw new ClusterError(
     'port-taken',
     `the API server runs on port ${present.apiPort}, and can move to port ${apiPort} only while the cluster is stopped`,
-    advice`run ${coxswain('stop')} first, or omit --api-port`,
+    advice`run ${coxswain('stop')} first, or omit ${setting('api-port')}`,
   );
 }
 
@@ -213,7 +213,7 @@ function rejectFixedSettings(changes: ClusterSpec, present: CompleteSpec): void 
   );
   if (fixed === undefined) return;
   throw new OptionError(
-    `${fixed.label}: the existing cluster has another value, which cannot change; omit it, or create another cluster`,
+    advice`${fixed.label}: the existing cluster has another value, which cannot change; omit it, or create another cluster`,
   );
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { advice, type Advice, coxswain, joinAdvice } from '../base/advice.ts';
+import { advice, type Advice, coxswain, setting } from '../base/advice.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { isAtLeast } from '../base/kubernetes-version.ts';
@@ -86,10 +86,13 @@ async function publishPorts(run: PlanRun): Promise<void> {
   const hadPorts = (run.plan.before?.ports.length ?? 0) > 0;
   const problems = ports.length > 0 || hadPorts ? await publishMappings(run, ports) : [];
   if (problems.length > 0 && run.request.changes.ports !== undefined) {
-    const fix = (await privilegedPortsFix(run.backend)) ?? 'choose other host ports with --port';
-    throw new ClusterError('port-taken', 'some ports are not published', joinAdvice([...problems, fix], '; '));
+    const fix = (await privilegedPortsFix(run.backend)) ?? advice`choose other host ports with ${setting('port')}`;
+    throw new ClusterError('port-taken', problems.map(({ problem }) => problem).join('; '), fix);
   }
-  warn(run.host, problems);
+  warn(
+    run.host,
+    problems.map(({ problem, fix }) => (fix === undefined ? problem : advice`${problem}; ${fix}`)),
+  );
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
@@ -161,7 +164,7 @@ export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promis
     const hadNodes = hasRecord(stateDirectory);
     await remove().catch((failure: unknown) => print(`Cannot remove the incomplete cluster: ${errorMessage(failure)}`));
     if (!isNodeFailure(cause) || !hadNodes) throw cause;
-    const fix = advice`${withoutResumeHint(cause.advice)}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
+    const fix = advice`${withoutResumeHint(cause.advice)}\n        The incomplete cluster was deleted. To inspect it, create it again with ${setting('retain')}.`;
     throw new ClusterError(cause.code, cause.message, fix, { cause });
   }
 }

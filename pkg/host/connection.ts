@@ -2,7 +2,7 @@
  * A state directory has two kubeconfigs. `kubeconfig` is for the user, who may select another context in it, or remove
  * it. Coxswain connects only with the other one, which has nothing but the administrator of this cluster.
  */
-import { advice, coxswain } from '../base/advice.ts';
+import { advice, coxswain, setting } from '../base/advice.ts';
 import { attempt } from '../base/errors.ts';
 import { replaceFileSync } from '../base/files/replace-file.ts';
 import { adminFile } from '../cluster-model/config/quick-node.ts';
@@ -71,7 +71,7 @@ export async function saveConnection(
   } else if (stateFiles.record.read(stateDirectory)?.isComplete === true) {
     warn(`Warning: ${file} no longer describes this cluster; if you remove it, the next start writes it again`);
   } else {
-    const fix = 'move that file, or use another state directory (--state-dir=DIR)';
+    const fix = advice`move that file, or use another state directory (${setting('state-dir', 'DIR')})`;
     throw new ClusterError('boot-failed', `${file} is the kubeconfig of another cluster`, fix);
   }
   await stateFiles.connection.write(stateDirectory, text);

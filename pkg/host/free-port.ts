@@ -1,3 +1,4 @@
+import { advice, setting } from '../base/advice.ts';
 import { findFreePort } from '../base/http/free-port.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 
@@ -5,5 +6,9 @@ import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 export async function freePort(reserved: readonly number[] = []): Promise<number> {
   const port = await findFreePort(reserved);
   if (port !== undefined) return port;
-  throw new ClusterError('port-taken', 'found no free port on 127.0.0.1', 'choose one with --api-port');
+  throw new ClusterError(
+    'port-taken',
+    'found no free port on 127.0.0.1',
+    advice`choose one with ${setting('api-port')}`,
+  );
 }

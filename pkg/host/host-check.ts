@@ -1,3 +1,5 @@
+import type { Advice } from '../base/advice.ts';
+
 /** The result of checking one requirement of a driver. `coxswain doctor` prints these. */
 export interface HostCheck {
   /** The name of the check, such as "user namespaces". */
@@ -7,7 +9,7 @@ export interface HostCheck {
   /** The result, in one line. */
   readonly detail: string;
   /** The suggested fix for a warning or a failure. */
-  readonly fix?: string;
+  readonly fix?: Advice;
 }
 
 /** Whether a driver with these results can start a cluster. */

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { advice, type Advice, coxswain } from '../base/advice.ts';
+import { advice, type Advice, coxswain, setting } from '../base/advice.ts';
 import { OptionError } from '../base/option-error.ts';
 import { replaceFile } from '../base/files/replace-file.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
@@ -65,7 +65,9 @@ export function checkFlagFiles(spec: ClusterSpec): void {
     if (hostPath !== undefined && !existsSync(hostPath))
       throw new OptionError(`${flagOf(arg)} refers to ${hostPath}, which does not exist on this host; create it first`);
     if (hostPath === undefined && !nodeDirectories.test(nodePath))
-      throw new OptionError(`${flagOf(arg)} is not a file on the nodes; mount it with --mount FILE:${nodePath}:ro`);
+      throw new OptionError(
+        advice`${flagOf(arg)} is not a file on the nodes; mount it with ${setting('mount')} FILE:${nodePath}:ro`,
+      );
   }
 }
 
@@ -77,7 +79,7 @@ export function checkMountPoints(mounts: readonly HostMount[]): void {
   for (const mount of mounts) {
     const { hostPath, nodePath } = mount;
     const fail = (why: string): never => {
-      throw new OptionError(`--mount: cannot mount ${hostPath} at ${nodePath}: ${why}`);
+      throw new OptionError(advice`${setting('mount')}: cannot mount ${hostPath} at ${nodePath}: ${why}`);
     };
     if (!isDirectory(hostPath) && emptyDirectories.includes(nodePath))
       fail(`that is a directory; use ${nodePath}/${path.basename(hostPath)}`);
@@ -100,7 +102,7 @@ export interface UsableSettings<Spec> {
   readonly warnings: readonly Advice[];
 }
 
-const remountFix = advice`restore it, or replace the mounts with ${coxswain('start', '--mount=none')} or another --mount`;
+const remountFix = advice`restore it, or replace the mounts with ${coxswain('start', '--mount=none')} or another ${setting('mount')}`;
 
 function lostFileError({ arg, hostPath }: FlagFile): ClusterError {
   return new ClusterError('bad-file', `${flagOf(arg)} needs ${hostPath}, which no longer exists`, remountFix);

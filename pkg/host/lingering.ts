@@ -3,6 +3,7 @@
  * that. By default, polkit lets each user enable it, but a minimal server has no polkit.
  */
 import { existsSync } from 'node:fs';
+import { formatAdvice } from '../base/advice.ts';
 import { stateFiles } from '../cluster-model/state/layout.ts';
 import { delegatedScope, delegationProblem, hasUserManager, isBelowUserManager } from './cgroup-support.ts';
 import type { HostCheck } from './host-check.ts';
@@ -53,8 +54,8 @@ export async function outliveLogout(stateDirectory: string): Promise<string | un
   if ((await ask('loginctl', '--no-ask-password', 'enable-linger', userName())) !== undefined) {
     return 'Enabled lingering, so that clusters keep running after you log out. "loginctl disable-linger" undoes this.';
   }
-  const { detail, fix } = endsAtLogout();
-  return `Warning: ${detail}; ${fix}`;
+  const { detail, fix = '' } = endsAtLogout();
+  return `Warning: ${detail}; ${formatAdvice(fix)}`;
 }
 
 /** Returns a prefix that takes a long-running command out of the login session or terminal, which may end it. */

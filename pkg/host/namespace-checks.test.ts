@@ -1,3 +1,4 @@
+import { formatAdvice } from '../base/advice.ts';
 import { isUsable, type HostCheck } from './host-check.ts';
 import { namespaceHostChecks, type HostFacts } from './namespace-checks.ts';
 import { canLowerOomScore } from '../cluster/drivers/namespaces/services.ts';
@@ -50,9 +51,9 @@ test.each<[string, Partial<HostFacts>, Record<string, string>, Partial<ProbeFail
   ['no veth module', {}, restricted, { step: 'network devices', code: 'ENOTSUP', modules: ['veth'] }, '-a veth'],
   ['root without cgroups', { isRoot: true, cgroupProblem: { message: 'none', fix: 'mount' } }, {}, undefined, 'mount'],
 ])('%s cannot run nodes, and the check suggests one fix', async (_, facts, sysctls, failure, fix) => {
-  expect(await checks(facts, sysctls, failure)).toEqual([
-    expect.objectContaining({ status: 'failed', fix: expect.stringContaining(fix) }),
-  ]);
+  const results = await checks(facts, sysctls, failure);
+  expect(results).toEqual([expect.objectContaining({ status: 'failed' })]);
+  expect(formatAdvice(results[0]?.fix ?? '')).toContain(fix);
 });
 
 test("AppArmor's restriction is no problem if the probe passes, as it does with the profile", async () => {

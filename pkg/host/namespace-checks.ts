@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { release, userInfo } from 'node:os';
+import { advice, setting } from '../base/advice.ts';
 import { attempt } from '../base/errors.ts';
 import type { HostCheck } from './host-check.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
@@ -64,7 +65,12 @@ function hostFacts(): HostFacts {
 function kernel({ platform, architecture, kernel: version }: HostFacts): HostCheck {
   const name = 'kernel';
   if (platform !== 'linux')
-    return { name, status: 'failed', detail: `nodes need Linux, and this is ${platform}`, fix: 'use --driver=docker' };
+    return {
+      name,
+      status: 'failed',
+      detail: `nodes need Linux, and this is ${platform}`,
+      fix: advice`use ${setting('driver', 'docker')}`,
+    };
   if (!['x64', 'arm64'].includes(architecture))
     return {
       name,
@@ -75,7 +81,7 @@ function kernel({ platform, architecture, kernel: version }: HostFacts): HostChe
   const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part));
   // Overlays in user namespaces came with 5.11, and recursive read-only mounts with 5.12.
   if (major > 5 || (major === 5 && minor >= 12)) return { name, status: 'ok', detail: `Linux ${version}` };
-  const fix = 'upgrade the kernel, or use --driver=docker';
+  const fix = advice`upgrade the kernel, or use ${setting('driver', 'docker')}`;
   return { name, status: 'failed', detail: `Linux ${version} is older than 5.12`, fix };
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
+import { advice, setting } from '../base/advice.ts';
 import { ignoreErrno } from '../base/errors.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import {
@@ -38,7 +39,7 @@ export async function claimDirectories(stateDirectory: string, ...wanted: readon
     throw new ClusterError(
       'boot-failed',
       `${directory.pathIn(stateDirectory)} contains files that do not belong to the cluster, such as ${present[0]}`,
-      'use a dedicated state directory (--state-dir=DIR)',
+      advice`use a dedicated state directory (${setting('state-dir', 'DIR')})`,
     );
   }
 }

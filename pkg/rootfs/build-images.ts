@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readlink, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { advice } from '../base/advice.ts';
 import { replaceFile } from '../base/files/replace-file.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { requireBuildHost } from '../host/namespace-checks.ts';
@@ -95,7 +96,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   await claimDirectories(stateDirectory, 'cache');
   await mkdir(stateDirectory, { recursive: true });
   const cacheWarning = userCacheWarning(process.env);
-  if (cacheWarning !== undefined) progress.note(`Warning: ${cacheWarning.detail}; ${cacheWarning.fix}`);
+  if (cacheWarning !== undefined) progress.note(advice`Warning: ${cacheWarning.detail}; ${cacheWarning.fix ?? ''}`);
   await takeSharedCache(cache, bundle);
   // Checked before anything is downloaded.
   if (!existsSync(currentRootfs(cache))) await requireBuildHost(stateDirectory);

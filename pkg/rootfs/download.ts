@@ -2,6 +2,7 @@ import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { advice, setting } from '../base/advice.ts';
 import { Backoff, type BackoffOptions } from '../base/backoff.ts';
 import { errorCode, errorMessage } from '../base/errors.ts';
 import { SystemRandom } from '../base/random.ts';
@@ -58,7 +59,7 @@ export function downloadError(url: string, cause: unknown): ClusterError {
   const message = `cannot download ${url}: ${reason}`;
   if (isFullDisk(cause)) return new ClusterError('disk-full', message, 'check that the disk has 2 GB free', { cause });
   const fix = isCertificateError(cause)
-    ? "if a proxy or the mirror has its own CA, pass it with --ca FILE; otherwise check the host's clock"
+    ? advice`if a proxy or the mirror has its own CA, pass it with ${setting('ca')} FILE; otherwise check the host's clock`
     : 'check the network and run the command again, or set https_proxy, or set DEBIAN_MIRROR to a mirror that this host can reach';
   return new ClusterError('command-failed', message, fix, { cause });
 }

@@ -1,3 +1,4 @@
+import { advice, setting } from '../../base/advice.ts';
 import { parseCidr } from '../../api/addresses.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { rangesOverlap } from './address-ranges.ts';
@@ -37,6 +38,8 @@ export function chooseNodeNetwork(reserved: readonly string[], routes: readonly 
     if (best === undefined || match < best.match) best = { network, match };
   }
   if (best === undefined)
-    throw new OptionError('cannot find a free network for the nodes; choose a /24 with --node-network');
+    throw new OptionError(
+      advice`cannot find a free network for the nodes; choose a /24 with ${setting('node-network')}`,
+    );
   return best.network;
 }

@@ -1,5 +1,5 @@
 /** The commands that each driver supports. The settings table says which settings it supports. */
-import { advice, type Advice, coxswain } from '../../base/advice.ts';
+import { advice, type Advice, coxswain, formatAdvice, joinAdvice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 
 export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
@@ -62,15 +62,18 @@ export function parseDriver(name: string): DriverName {
 }
 
 /** `others` are the drivers that support the flag or command. */
-export function unsupportedError(what: string, driver: DriverName, others: readonly DriverName[]): OptionError {
-  const flags = others.map((other) => `--driver=${other}`).join(' or ');
-  const fix = driverTraits[driver].alternatives?.[what] ?? `create the cluster with ${flags}`;
+export function unsupportedError(what: Advice, driver: DriverName, others: readonly DriverName[]): OptionError {
+  const flags = joinAdvice(
+    others.map((other) => setting('driver', other)),
+    ' or ',
+  );
+  const fix = driverTraits[driver].alternatives?.[formatAdvice(what)] ?? advice`create the cluster with ${flags}`;
   return new OptionError(advice`${what}: not supported by the ${driver} driver; ${fix}`);
 }
 
 export function missingFeatureError(driver: DriverName, feature: DriverFeature): OptionError {
   const others = driverNames.filter((other) => driverTraits[other].hasFeatures);
-  return unsupportedError(feature, driver, others);
+  return unsupportedError(feature === '--from' ? setting('from') : feature, driver, others);
 }
 
 /** Throws an OptionError if the driver lacks the feature. */

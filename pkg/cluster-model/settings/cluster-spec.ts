@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { advice, type Advice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isDualStack, type ClusterRanges } from '../config/address-ranges.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
@@ -51,14 +52,14 @@ export interface SettingRow extends Setting {
   readonly name: SettingName;
   readonly field: string | false;
   /** Names the setting in messages. */
-  readonly label: string;
+  readonly label: Advice;
 }
 
 export const settingRows: readonly SettingRow[] = Object.entries<Setting>(settings).map(([name, row]) => ({
   ...row,
   name: name as SettingName,
   field: row.field ?? name,
-  label: row.flag === false ? name : `--${row.flag}`,
+  label: row.flag === false ? name : setting(row.flag),
 }));
 
 /** Builds a spec from the value of each setting. It leaves out those that are undefined. */
@@ -139,10 +140,10 @@ export function supportsSettings(driver: DriverName, spec: ClusterSpec): boolean
 }
 
 /** Returns a warning for each setting that has no effect with the driver of `spec`. */
-export function ignoredSettings(spec: ClusterSpec): readonly string[] {
+export function ignoredSettings(spec: ClusterSpec): readonly Advice[] {
   const rows = spec.driver === undefined ? [] : lackingSettings(spec.driver, spec);
   return rows.flatMap(({ label, isIgnorable }) =>
-    isIgnorable ? `${label}: the ${spec.driver} driver ignores it` : [],
+    isIgnorable ? advice`${label}: the ${spec.driver ?? ''} driver ignores it` : [],
   );
 }
 
@@ -162,16 +163,20 @@ export function checkSpec(spec: ClusterSpec, changes = spec): void {
     const { name, label, type, withQuick, drivers, isIgnorable } = row;
     withSource(label, () => type.check?.(changes[name]));
     if (spec.quick === true && !withQuick)
-      throw new OptionError(`${label}: a quick cluster does not support this; omit this flag or --quick`);
+      throw new OptionError(
+        advice`${label}: a quick cluster does not support this; omit this flag or ${setting('quick')}`,
+      );
     if (spec.driver !== undefined && lacking.includes(row) && isIgnorable !== true)
       throw unsupportedError(label, spec.driver, drivers);
   }
   if (spec.etcdMembers === 3 && (spec.controlPlanes ?? 1) > 1)
-    throw new OptionError('--etcd-members: with --control-planes, each node has one member; omit it');
+    throw new OptionError(
+      advice`${setting('etcd-members')}: with ${setting('control-planes')}, each node has one member; omit it`,
+    );
   if (spec.apiPort !== undefined && spec.apiPort === spec.registryPort)
-    throw new OptionError(`--registry: port ${spec.apiPort} is the API server's`);
+    throw new OptionError(advice`${setting('registry')}: port ${spec.apiPort} is the API server's`);
   if (spec.disable?.includes('kube-proxy') && spec.extraArgs?.some(({ component }) => component === 'kube-proxy'))
-    throw new OptionError('--arg: kube-proxy is disabled, so it takes no flags');
+    throw new OptionError(advice`${setting('arg')}: kube-proxy is disabled, so it takes no flags`);
 }
 
 function agreesWithSnapshot(name: SettingName, spec: ClusterSpec, saved: ClusterSpec): boolean {
@@ -188,7 +193,7 @@ export function withoutSavedSettings(spec: ClusterSpec, saved: ClusterSpec): Clu
   );
   if (other !== undefined) {
     throw new OptionError(
-      `${other.label}: the snapshot determines this setting; omit it (as a flag, or in the config file) or --from`,
+      advice`${other.label}: the snapshot determines this setting; omit it (as a flag, or in the config file) or ${setting('from')}`,
     );
   }
   return specOf(({ name, isSaved }) => (isSaved && name !== 'kindName' ? undefined : spec[name]));

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { advice } from '../../base/advice.ts';
 import { YamlError } from '../../api/yaml/errors.ts';
 import { readYamlDocuments, rejectRepeatedKeys } from '../../api/yaml/read-yaml.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
@@ -77,8 +78,9 @@ export function readConfigFile(file: string, options: ConfigOptions = {}): Clust
       return parseConfig(content, path.dirname(path.resolve(file)), process.cwd(), options);
     } catch (cause) {
       if (!(cause instanceof YamlError || cause instanceof OptionError)) throw cause;
+      const message = cause instanceof OptionError ? cause.advice : cause.message;
       const hint = attempt(() => describeUnusualCharacter(decodeText(content)));
-      throw new OptionError(hint === undefined ? cause.message : `${cause.message}\n${hint}`, { cause });
+      throw new OptionError(hint === undefined ? message : advice`${message}\n${hint}`, { cause });
     }
   });
 }

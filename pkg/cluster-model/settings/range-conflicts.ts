@@ -1,4 +1,5 @@
 /** Checks the address ranges of a cluster against each other. Each rule returns the cause and a fix. */
+import { advice, type Advice, setting } from '../../base/advice.ts';
 import { parseCidr } from '../../api/addresses.ts';
 import {
   allRanges,
@@ -54,8 +55,7 @@ export function hiddenHostNetworks(spec: ClusterSpec, hostRoutes: readonly strin
   });
 }
 
-const podRangeFix =
-  'create the cluster with another range, such as --pod-network-cidr=10.244.0.0/16 (podSubnet in a kind file)';
+const podRangeFix = advice`create the cluster with another range, such as ${setting('pod-network-cidr', '10.244.0.0/16')} (podSubnet in a kind file)`;
 
 /** The prefixes that kubeadm accepts. */
 const servicePrefixes = [
@@ -63,30 +63,35 @@ const servicePrefixes = [
   [108, 124],
 ] as const;
 
-export function serviceRangeConflict(spec: ClusterSpec): string | undefined {
+export function serviceRangeConflict(spec: ClusterSpec): Advice | undefined {
   const [size] = rangesOf(spec).services.flatMap((cidr, index) => {
     const [prefix, [least, most] = servicePrefixes[0]] = [parseCidr(cidr)?.prefix ?? 0, servicePrefixes[index]];
     return prefix < least || prefix > most ? `"${cidr}" is not a range of /${least} to /${most}` : [];
   });
   const problem = size ?? overlap(spec, serviceRanges(spec), []);
   const isFlag = lastArg(spec, 'kube-apiserver', 'service-cluster-ip-range') !== undefined;
-  const source = isFlag ? '--service-cluster-ip-range' : '--service-cidr (serviceSubnet in a kind file)';
-  return problem && `${source}: ${problem}; choose another range, such as 10.96.0.0/16`;
+  const source = isFlag
+    ? '--service-cluster-ip-range'
+    : advice`${setting('service-cidr')} (serviceSubnet in a kind file)`;
+  return problem && advice`${source}: ${problem}; choose another range, such as 10.96.0.0/16`;
 }
 
-export function podRangeOverlap(spec: ClusterSpec): string | undefined {
+export function podRangeOverlap(spec: ClusterSpec): Advice | undefined {
   const problem = overlap(spec, podRanges(spec), serviceRanges(spec));
-  return problem && `${problem}; ${podRangeFix}`;
+  return problem && advice`${problem}; ${podRangeFix}`;
 }
 
-export function nodeNetworkConflict(spec: ClusterSpec): string | undefined {
+export function nodeNetworkConflict(spec: ClusterSpec): Advice | undefined {
   const problem = overlap(spec, nodeRanges(spec), [...podRanges(spec), ...serviceRanges(spec)]);
-  return problem && `${problem}; create the cluster with another range, or with another --node-network`;
+  return (
+    problem && advice`${problem}; create the cluster with another range, or with another ${setting('node-network')}`
+  );
 }
 
-export function ipFamilyConflict(spec: ClusterSpec): string | undefined {
+export function ipFamilyConflict(spec: ClusterSpec): Advice | undefined {
   const isDual = isDualStack(rangesOf(spec));
-  if (isDual && spec.ipFamily === 'ipv4') return '--ip-family=ipv4: an IPv6 range needs --ip-family=dual';
+  if (isDual && spec.ipFamily === 'ipv4')
+    return advice`${setting('ip-family', 'ipv4')}: an IPv6 range needs ${setting('ip-family', 'dual')}`;
   return isDual && lastArg(spec, 'kube-controller-manager', 'node-cidr-mask-size') !== undefined
     ? 'kube-controller-manager: a dual-stack cluster needs --node-cidr-mask-size-ipv4 instead of --node-cidr-mask-size'
     : undefined;
@@ -95,34 +100,35 @@ export function ipFamilyConflict(spec: ClusterSpec): string | undefined {
 /** The default size of a node's pod range, and the longest prefix that leaves addresses for pods. */
 const nodeMasks = { IPv4: [24, 29], IPv6: [64, 125] } as const;
 
-export function podRangeSize(spec: ClusterSpec, nodes: number): string | undefined {
+export function podRangeSize(spec: ClusterSpec, nodes: number): Advice | undefined {
   const flag = (name: string): string | undefined => lastArg(spec, 'kube-controller-manager', name);
   // Another pod network may allocate addresses itself.
   const isOwnNetwork = spec.disable?.includes('node-network') !== true;
   if (flag('allocate-node-cidrs') === 'false')
     return isOwnNetwork
-      ? '--allocate-node-cidrs=false: the pod network needs them; add --disable=node-network'
+      ? advice`--allocate-node-cidrs=false: the pod network needs them; add ${setting('disable', 'node-network')}`
       : undefined;
   for (const cidr of rangesOf(spec).pods) {
     const { prefix, family } = parseCidr(cidr) ?? {};
-    if (prefix === undefined || family === undefined) return `--cluster-cidr: "${cidr}" is not a range; ${podRangeFix}`;
+    if (prefix === undefined || family === undefined)
+      return advice`--cluster-cidr: "${cidr}" is not a range; ${podRangeFix}`;
     const [[usual, longest], name] = [nodeMasks[family], `node-cidr-mask-size-${family.toLowerCase()}`];
     const mask = Number(flag(name) ?? flag('node-cidr-mask-size') ?? usual);
     if (mask < prefix || mask > Math.min(prefix + 16, longest))
       return `the pod range ${cidr} cannot be divided into a /${mask} for each node; change the range, or --${name} of kube-controller-manager`;
     const count = 2 ** (mask - prefix);
     if (nodes > count && isOwnNetwork)
-      return `the pod range ${cidr} is too small for ${nodes} nodes: each node needs a /${mask}, and it has ${count}; use fewer workers, or ${podRangeFix}`;
+      return advice`the pod range ${cidr} is too small for ${nodes} nodes: each node needs a /${mask}, and it has ${count}; use fewer workers, or ${podRangeFix}`;
   }
   return undefined;
 }
 
-export function vagrantNetworkConflict(spec: ClusterSpec): string | undefined {
+export function vagrantNetworkConflict(spec: ClusterSpec): Advice | undefined {
   if (!hasSetting(spec, 'vagrantNetwork') || spec.vagrantNetwork === undefined) return undefined;
   const cidr = `${spec.vagrantNetwork}.0/24`;
   const problem =
     parseCidr(cidr)?.family === 'IPv4'
       ? overlap(spec, nodeRanges(spec, cidr), [...podRanges(spec), ...serviceRanges(spec)])
       : `"${spec.vagrantNetwork}" is not three octets`;
-  return problem && `--network: ${problem}; choose another network, such as 192.168.56`;
+  return problem && advice`${setting('network')}: ${problem}; choose another network, such as 192.168.56`;
 }

@@ -1,5 +1,6 @@
 /** Checks the settings of a cluster against each other. It does not look at the host. */
 import { isDeepStrictEqual } from 'node:util';
+import { advice, type Advice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
 import { lastArg, type ComponentName } from '../config/component-settings.ts';
@@ -28,21 +29,21 @@ const joinBlockers: readonly (readonly [ComponentName, string, (value: string) =
   ],
 ];
 
-function joinConflict(spec: ClusterSpec): string | undefined {
+function joinConflict(spec: ClusterSpec): Advice | undefined {
   if (spec.quick === true || plannedNodes(spec).length === 1) return undefined;
   for (const [component, name, blocks] of joinBlockers) {
     const value = lastArg(spec, component, name);
     const fix = name === 'controllers' ? 'keep bootstrapsigner, csrapproving and csrsigning' : 'omit the flag';
     if (value !== undefined && blocks(value))
-      return `${component}: with --${name}=${value}, no node can join; ${fix}, or use one node (--workers=0)`;
+      return advice`${component}: with --${name}=${value}, no node can join; ${fix}, or use one node (${setting('workers', '0')})`;
   }
   return undefined;
 }
 
-function identityConflict(spec: ClusterSpec): string | undefined {
+function identityConflict(spec: ClusterSpec): Advice | undefined {
   const port = lastArg(spec, 'kube-apiserver', 'secure-port');
   if (port !== undefined && port !== String(apiPort))
-    return `kube-apiserver: --secure-port must be ${apiPort}; choose the port on the host with --api-port`;
+    return advice`kube-apiserver: --secure-port must be ${apiPort}; choose the port on the host with ${setting('api-port')}`;
   const renames = spec.extraArgs?.some(
     ({ component, name }) => component === 'kubelet' && name === 'hostname-override',
   );
@@ -58,26 +59,27 @@ function shareHostPort(a: PortMapping, b: Pick<PortMapping, 'hostPort' | 'protoc
   return a.listenAddress === b.listenAddress || isWildcard(a.listenAddress) || isWildcard(b.listenAddress);
 }
 
-function portConflict({ ports = [], apiPort, registryPort }: ClusterSpec): string | undefined {
+function portConflict({ ports = [], apiPort, registryPort }: ClusterSpec): Advice | undefined {
   const own = { 'the API server': apiPort, 'the registry': registryPort };
   for (const [index, port] of ports.entries()) {
     const [user] =
       Object.entries(own).find(([, hostPort = 0]) =>
         shareHostPort(port, { hostPort, protocol: 'TCP', listenAddress: '127.0.0.1' }),
       ) ?? (ports.slice(0, index).some((other) => shareHostPort(port, other)) ? ['another mapping'] : []);
-    if (user !== undefined) return `--port: ${user} also uses ${hostEndOf(port)}; choose another host port`;
+    if (user !== undefined)
+      return advice`${setting('port')}: ${user} also uses ${hostEndOf(port)}; choose another host port`;
   }
   return undefined;
 }
 
-function portNodeConflict(spec: ClusterSpec): string | undefined {
+function portNodeConflict(spec: ClusterSpec): Advice | undefined {
   const names = plannedNodes(spec).map(({ name }) => name);
   const port = spec.ports?.find(({ node }) => !names.includes(node));
   const shown = (name: string): string =>
     spec.kindName !== undefined && name.endsWith('-k8s') ? kindHostname(spec.kindName, name) : name;
   return (
     port &&
-    `--port: ${hostEndOf(port)} is mapped to ${shown(port.node)}, but the nodes are ${names.map(shown).join(', ')}; change --port or --workers`
+    advice`${setting('port')}: ${hostEndOf(port)} is mapped to ${shown(port.node)}, but the nodes are ${names.map(shown).join(', ')}; change ${setting('port')} or ${setting('workers')}`
   );
 }
 
@@ -89,14 +91,14 @@ const writtenByNodes = [
 /** Nothing can be mounted below these. */
 const closedDirectories = ['/proc', '/var/lib/containerd', '/var/lib/etcd'];
 
-function mountConflict(spec: ClusterSpec): string | undefined {
+function mountConflict(spec: ClusterSpec): Advice | undefined {
   const { mounts = [] } = spec;
   const isShared = plannedNodes(spec).length > 1;
   for (const [index, mount] of mounts.entries()) {
     const { hostPath, nodePath, readOnly } = mount;
     const first = mounts.slice(0, index).find((other) => other.nodePath === nodePath && shareNode(other, mount));
     if (first !== undefined)
-      return `--mount: two mounts use ${nodePath}; give ${first.hostPath} and ${hostPath} their own paths on the nodes`;
+      return advice`${setting('mount')}: two mounts use ${nodePath}; give ${first.hostPath} and ${hostPath} their own paths on the nodes`;
     // A single node can keep its CA on the host.
     const written = [
       ...writtenByNodes,
@@ -105,24 +107,24 @@ function mountConflict(spec: ClusterSpec): string | undefined {
     const needed =
       written.find((own) => isAtOrBelow(own, nodePath)) ?? closedDirectories.find((own) => isAtOrBelow(nodePath, own));
     if (needed !== undefined)
-      return `--mount: cannot mount ${hostPath} at ${nodePath}: each node needs its own ${needed}; choose another path on the nodes, such as /src`;
+      return advice`${setting('mount')}: cannot mount ${hostPath} at ${nodePath}: each node needs its own ${needed}; choose another path on the nodes, such as /src`;
   }
   return undefined;
 }
 
-function volumeConflict({ extraVolumes = [], quick }: ClusterSpec): string | undefined {
+function volumeConflict({ extraVolumes = [], quick }: ClusterSpec): Advice | undefined {
   for (const [index, { component, name, hostPath, mountPath }] of extraVolumes.entries()) {
     const others = extraVolumes.slice(0, index).filter((other) => other.component === component);
     if (others.some((other) => other.name === name || other.mountPath === mountPath))
       return `${component}: two extraVolumes have the name ${name} or the mountPath ${mountPath}; remove one`;
     if (quick === true && hostPath !== mountPath)
-      return `${component}: a quick cluster has no pod to mount the volume ${name} in; make its mountPath equal to its hostPath, or omit --quick`;
+      return advice`${component}: a quick cluster has no pod to mount the volume ${name} in; make its mountPath equal to its hostPath, or omit ${setting('quick')}`;
   }
   return undefined;
 }
 
 /** Returns the cause and a fix. */
-type Rule = (spec: ClusterSpec) => string | undefined;
+type Rule = (spec: ClusterSpec) => Advice | undefined;
 
 /** Each rule, with the changes of an existing cluster that it applies to. `nodes` stands for additional nodes. */
 const rules: readonly (readonly [Rule, ...(keyof ClusterSpec | 'nodes')[]])[] = [

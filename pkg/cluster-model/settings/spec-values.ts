@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { advice, type Advice } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
 import { componentNames, type ComponentArg, type ComponentName } from '../config/component-settings.ts';
@@ -10,12 +11,12 @@ import type { PortMapping } from '../config/port-mappings.ts';
 import { nodeOfKindHostname } from '../contracts/topology.ts';
 
 /** Runs `parse`, and prefixes its error with the flag or field name. */
-export function withSource<T>(source: string, parse: () => T): T {
+export function withSource<T>(source: Advice, parse: () => T): T {
   try {
     return parse();
   } catch (cause) {
     if (!(cause instanceof OptionError)) throw cause;
-    throw new OptionError(`${source}: ${cause.message}`, { cause });
+    throw new OptionError(advice`${source}: ${cause.advice}`, { cause });
   }
 }
 

@@ -1,5 +1,5 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
-import { advice, type Advice, coxswain } from '../../base/advice.ts';
+import { advice, type Advice, coxswain, joinAdvice } from '../../base/advice.ts';
 import { dockerChecks, engineLogoutCheck } from './docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../../host/host-check.ts';
 import { logoutCheck } from '../../host/lingering.ts';
@@ -90,16 +90,17 @@ const nextLine = '\n        ';
 /** This host does not meet the requirements of any driver that was tried. */
 export class NoDriverError extends ClusterError {
   /** The part of `fix` that makes a driver work. */
-  readonly driverFix: string;
-  constructor(causes: readonly string[], fixes: readonly string[]) {
+  readonly driverFix: Advice;
+  constructor(causes: readonly string[], fixes: readonly Advice[]) {
     super(
       'missing-program',
       ['no driver can create this cluster on this host', ...causes].join(nextLine),
-      [...fixes, 'without a driver: "coxswain control-plane" serves the API, but runs no real containers'].join(
+      joinAdvice(
+        [...fixes, 'without a driver: "coxswain control-plane" serves the API, but runs no real containers'],
         nextLine,
       ),
     );
-    this.driverFix = fixes.join(nextLine);
+    this.driverFix = joinAdvice(fixes, nextLine);
   }
 }
 
@@ -121,13 +122,13 @@ export async function chooseDriver(
   }
   const best = bestDriver(checked);
   const skipped: string[] = [];
-  const fixes: string[] = [];
+  const fixes: Advice[] = [];
   for (const { name: driver, checks } of checked) {
     if (driver === best?.name) return { driver, checks, skipped };
     const obstacles = isUsable(checks) ? checks.filter(lacksUsers) : checks.filter(({ status }) => status === 'failed');
     for (const { name, detail, fix } of obstacles) {
       skipped.push(name === driver ? `${driver}: ${detail}` : `${driver}: ${name}: ${detail}`);
-      if (fix !== undefined) fixes.push(`${driver}: ${fix}`);
+      if (fix !== undefined) fixes.push(advice`${driver}: ${fix}`);
     }
   }
   throw new NoDriverError(skipped, fixes);

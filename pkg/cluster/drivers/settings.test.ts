@@ -1,4 +1,5 @@
 /** Every setting must change the input of each back end, or the user must be told that it does not. */
+import { formatAdvice } from '../../base/advice.ts';
 import type { BackendContext } from './backend.ts';
 import { initArguments } from '../modes/kubeadm/kubeadm-arguments.ts';
 import { rangesOf } from '../../cluster-model/config/address-ranges.ts';
@@ -88,7 +89,7 @@ const cases = Object.entries(backends).flatMap(([backend, [base, input]]) =>
     .filter(({ name }) => !(name in base) && !(base.quick === true && withoutKubeadm.includes(name)))
     .map(({ name, label }) => ({
       backend,
-      label,
+      label: formatAdvice(label),
       base,
       input,
       changed: { ...base, [name]: examples[name as 'quick'] },
@@ -98,7 +99,7 @@ const cases = Object.entries(backends).flatMap(([backend, [base, input]]) =>
 function objectionTo(spec: ClusterSpec): string | undefined {
   try {
     checkSpec(spec);
-    return ignoredSettings(spec)[0];
+    return ignoredSettings(spec).map((warning) => formatAdvice(warning))[0];
   } catch (err) {
     return (err as Error).message;
   }

@@ -22,7 +22,6 @@ import type { LoopbackChange } from '../../cluster-model/settings/loopback-chang
 import { withServer } from '../../host/admin-kubeconfig.ts';
 import { builtInKubectl } from '../../host/built-in-kubectl.ts';
 import { readConnection } from '../../host/connection.ts';
-import { rewordForLibrary } from '../library-errors.ts';
 import { LocalCluster } from '../cluster.ts';
 import type { RemovableCluster } from '../temporary/temporary-cluster.ts';
 import { exportLogs } from '../operations/export-logs.ts';
@@ -59,8 +58,6 @@ class ClusterOperations {
     this.#pending.add(result);
     try {
       return await result;
-    } catch (err) {
-      throw rewordForLibrary(err, stateDirectory);
     } finally {
       this.#pending.delete(result);
     }

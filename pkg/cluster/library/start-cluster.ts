@@ -14,7 +14,8 @@ import { hasCluster } from '../../cluster-model/state/cluster-record.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
 import { openBackend } from '../drivers/drivers.ts';
 import { removeKubeconfig } from '../../host/removal.ts';
-import { rewordForLibrary } from '../library-errors.ts';
+import { methodsWithClusterErrors, withClusterErrors } from '../../base/library-errors.ts';
+import { libraryStyle } from './advice-style.ts';
 import { createHandle } from './handle.ts';
 import { libraryOutput } from './output.ts';
 import { clustersDirectory, protectHomeDirectories } from '../home-directories.ts';
@@ -72,37 +73,29 @@ async function limitationsOf({ nodes, notice, spec, backend }: RunningCluster): 
 
 const ownOptions = ['temporary', 'stateDirectory', 'from', 'onProgress'];
 
-function readSpec(fields: SettingFields, stateDirectory: string): ClusterSpec {
-  try {
-    const values = { ...fields, apiPort: fields.apiPort === 0 ? undefined : fields.apiPort };
-    const defined = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
-    return specOfFields(new Fields(defined as JsonObject, [...ownOptions, ...specFields]), process.cwd());
-  } catch (err) {
-    throw rewordForLibrary(err, stateDirectory);
-  }
+function readSpec(fields: SettingFields): ClusterSpec {
+  const values = { ...fields, apiPort: fields.apiPort === 0 ? undefined : fields.apiPort };
+  const defined = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
+  return specOfFields(new Fields(defined as JsonObject, [...ownOptions, ...specFields]), process.cwd());
 }
 
-/**
- * Starts a cluster, by default with three nodes, and resolves when every node is Ready. The cluster is temporary unless
- * it gets a `stateDirectory` or `temporary: false`. In that case, an existing cluster in the state directory is started
- * or reused, and `stop` does not delete it. Your own kubeconfig is not changed.
- *
- * Rejects with a ClusterError whose `fix` suggests what to do. If pods that were ready before a stop or a save do not
- * recover, it rejects too. A cluster that is not temporary then keeps running; call it again to get the cluster.
- */
-export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const {
-    stateDirectory: directory,
-    temporary = directory === undefined,
-    from,
-    onProgress = (): void => undefined,
-    ...fields
-  } = options;
+interface ClusterPlace {
+  readonly stateDirectory: string;
+  readonly temporary: boolean;
+}
+
+function choosePlace({ stateDirectory: directory, temporary = directory === undefined }: ClusterOptions): ClusterPlace {
   if (typeof temporary !== 'boolean') throw new OptionError('temporary: must be true or false');
   const stateDirectory = temporary
     ? path.resolve(directory ?? clustersDirectory(process.env), temporaryClusterName())
     : path.resolve(directory ?? defaultStateDirectory);
-  const spec = readSpec(fields, stateDirectory);
+  return { stateDirectory, temporary };
+}
+
+async function startAt({ stateDirectory, temporary }: ClusterPlace, options: ClusterOptions): Promise<Cluster> {
+  const { from, onProgress = (): void => undefined, ...fields } = options;
+  if (typeof onProgress !== 'function') throw new OptionError('onProgress: must be a function');
+  const spec = readSpec(fields);
   protectHomeDirectories(process.env);
   const host = {
     ...ownInstallation(),
@@ -122,11 +115,23 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     temporary,
     reuse: !temporary,
   };
-  try {
-    const running = await createCluster(new Clusters(host), { ...request, kubeconfig: false });
-    for (const limitation of await limitationsOf(running)) host.print(advice`Warning: ${limitation}`);
-    return await createHandle({ ...running, remove: running.remove ?? cleanupOf(running, host) }, host);
-  } catch (err) {
-    throw rewordForLibrary(err, stateDirectory);
-  }
+  const running = await createCluster(new Clusters(host), { ...request, kubeconfig: false });
+  for (const limitation of await limitationsOf(running)) host.print(advice`Warning: ${limitation}`);
+  return createHandle({ ...running, remove: running.remove ?? cleanupOf(running, host) }, host);
+}
+
+/**
+ * Starts a cluster, by default with three nodes, and resolves when every node is Ready. The cluster is temporary unless
+ * it gets a `stateDirectory` or `temporary: false`. In that case, an existing cluster in the state directory is started
+ * or reused, and `stop` does not delete it. Your own kubeconfig is not changed.
+ *
+ * Rejects with a ClusterError whose `fix` suggests what to do. If pods that were ready before a stop or a save do not
+ * recover, it rejects too. A cluster that is not temporary then keeps running; call it again to get the cluster.
+ */
+export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  const place = withClusterErrors(choosePlace)(options);
+  const style = libraryStyle(place.stateDirectory);
+  const cluster = await withClusterErrors(startAt, style)(place, options);
+  const nodes = cluster.nodes.map((node) => methodsWithClusterErrors(node, style));
+  return methodsWithClusterErrors({ ...cluster, nodes }, style);
 }

@@ -1,5 +1,5 @@
 /** A row of `coxswain list`. */
-import { aboutCluster, advice, coxswain, type Advice } from '../../base/advice.ts';
+import { aboutCluster, advice, type Advice, coxswain } from '../../base/advice.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { lockHolder } from '../../cluster-model/state/cluster-lock.ts';

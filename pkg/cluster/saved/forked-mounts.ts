@@ -1,5 +1,6 @@
 /** A fork must not write to the files of its source, so it inherits only read-only mounts. */
 import { existsSync } from 'node:fs';
+import { advice, type Advice, formatAdvice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { shareNode, type HostMount } from '../../cluster-model/config/cluster-settings.ts';
 import { flagFiles } from '../../host/host-paths.ts';
@@ -9,7 +10,7 @@ import { holdsVolumes } from './mounted-volumes.ts';
 export interface ForkedMounts {
   readonly mounts: readonly HostMount[];
   /** Lines that say what the fork does without each writable mount of its source. */
-  readonly notices: readonly string[];
+  readonly notices: readonly Advice[];
 }
 
 /** Returns a mount for each file of the source's flags that `mounts` lack. The components cannot start without it. */
@@ -23,10 +24,10 @@ function missingFlagFiles(source: CompleteSpec, mounts: readonly HostMount[]): r
   return [...missing.values()];
 }
 
-function noticeOf(mount: HostMount): string {
+function noticeOf(mount: HostMount): Advice {
   return holdsVolumes(mount)
     ? `The fork gets a copy of the volumes in ${mount.hostPath}, and does not mount that directory`
-    : `Warning: the fork does not get the writable mount ${mount.hostPath}; pass --mount to give it a directory at ${mount.nodePath}`;
+    : advice`Warning: the fork does not get the writable mount ${mount.hostPath}; pass ${setting('mount')} to give it a directory at ${mount.nodePath}`;
 }
 
 /** `requested` adds to the inherited mounts, and replaces those at the same paths. An empty list replaces them all. */
@@ -34,14 +35,17 @@ export function forkedMounts(source: CompleteSpec, requested: readonly HostMount
   const own = requested ?? [];
   const ofVolumes = own.find(holdsVolumes);
   if (ofVolumes !== undefined) {
-    throw new OptionError(`--mount: ${ofVolumes.nodePath} would hide the fork's copy of the volumes; omit this mount`);
+    throw new OptionError(
+      advice`${setting('mount')}: ${ofVolumes.nodePath} would hide the fork's copy of the volumes; omit this mount`,
+    );
   }
   const isReplaced = (mount: HostMount): boolean =>
     requested?.length === 0 || own.some((other) => other.nodePath === mount.nodePath && shareNode(other, mount));
   const remaining = source.mounts.filter((mount) => !isReplaced(mount));
   const mounts = [...remaining.filter(({ readOnly }) => readOnly), ...own];
+  const notices = remaining.filter(({ readOnly }) => !readOnly).map(noticeOf);
   return {
     mounts: [...mounts, ...missingFlagFiles(source, mounts)],
-    notices: [...new Set(remaining.filter(({ readOnly }) => !readOnly).map(noticeOf))],
+    notices: [...new Map(notices.map((notice) => [formatAdvice(notice), notice])).values()],
   };
 }

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { advice, coxswain } from '../../base/advice.ts';
+import { advice, coxswain, setting } from '../../base/advice.ts';
 import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
@@ -67,7 +67,7 @@ export async function checkSavedVersion(file: string, version: KubernetesVersion
   throw new ClusterError(
     'bad-file',
     `${file}: ${lines.join('\n').replace(/^error: /, '')}`,
-    `restore the file without --kubernetes-version, as Kubernetes ${saved}`,
+    advice`restore the file without ${setting('kubernetes-version')}, as Kubernetes ${saved}`,
   );
 }
 
@@ -97,7 +97,7 @@ export async function openCluster(
     throw new ClusterError(
       'boot-failed',
       `there is another cluster in ${stateDirectory}`,
-      advice`delete it with ${coxswain('delete')}, or restore the file under another name or --state-dir`,
+      advice`delete it with ${coxswain('delete')}, or restore the file under another name or ${setting('state-dir')}`,
     );
   }
   // Written first, because it marks the directory as the cluster's.

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
+import { advice, setting } from '../../base/advice.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { certificateBlocks, pemText } from '../../base/x509/pem.ts';
@@ -37,7 +38,7 @@ async function readCaFile(file: string): Promise<readonly string[]> {
     throw new ClusterError(
       'bad-file',
       `cannot read a CA certificate from ${file}: ${errorMessage(cause)}`,
-      'pass --ca a file that contains "-----BEGIN CERTIFICATE-----"',
+      advice`pass ${setting('ca')} a file that contains "-----BEGIN CERTIFICATE-----"`,
       { cause },
     );
   }

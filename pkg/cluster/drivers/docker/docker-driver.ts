@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { advice, setting } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { allRanges, rangesOf } from '../../../cluster-model/config/address-ranges.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
@@ -146,7 +147,7 @@ export class DockerDriver {
     const container = await created.catch((cause: unknown) => {
       const message = `cannot create the cluster's container: ${errorMessage(cause)}`;
       const fix = isConflict(cause, 'mount')
-        ? "share that path with the engine's virtual machine, or omit --mount; a remote engine has none of your files"
+        ? advice`share that path with the engine's virtual machine, or omit ${setting('mount')}; a remote engine has none of your files`
         : engineRefusalFix;
       throw new ClusterError('boot-failed', message, fix, { cause });
     });

@@ -1,3 +1,4 @@
+import { advice, setting } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { HostCheck } from '../../../host/host-check.ts';
 import type { Environment } from '../../../host/host-user.ts';
@@ -45,14 +46,14 @@ export function engineChecks(facts: EngineFacts, address: EngineAddress): readon
     host !== undefined && {
       name: 'engine address',
       status: 'warning',
-      detail: `the engine runs on ${host}, so --mount and --registry refer to that computer`,
+      detail: `the engine runs on ${host}, so mounts and the local registry refer to that computer`,
       fix: 'use a local engine if you need these flags',
     },
     memoryBytes < memoryWantedBytes && {
       name: 'memory',
       status: 'warning',
       detail: `the engine has ${(memoryBytes / 2 ** 30).toFixed(1)} GiB of memory`,
-      fix: 'give its virtual machine at least 2 GiB, or create the cluster with --workers 0',
+      fix: advice`give its virtual machine at least 2 GiB, or create the cluster with ${setting('workers', '0')}`,
     },
   ];
   const detail = `${isRootless ? 'rootless ' : ''}${product} ${version} at ${url} (${origin})`;
@@ -65,7 +66,7 @@ export async function dockerChecks(env: Environment = process.env): Promise<read
     const { docker, address } = await connectEngine(env);
     return engineChecks(await engineFacts(docker), address);
   } catch (err) {
-    const fix = err instanceof ClusterError && { fix: err.fix };
+    const fix = err instanceof ClusterError && { fix: err.advice };
     // The message of a ClusterError already includes its cause.
     const detail = err instanceof ClusterError ? err.message : errorMessage(err);
     return [{ name: 'container engine', status: 'failed', detail, ...fix }];

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { advice, setting } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
@@ -38,7 +39,7 @@ export async function buildPlace(
   } catch (cause) {
     if (requested === undefined) return 'container';
     const message = `cannot build the node image without a container: ${errorMessage(cause)}`;
-    throw new ClusterError('not-root', message, 'omit --build=host (BUILD=host)', { cause });
+    throw new ClusterError('not-root', message, advice`omit ${setting('build', 'host')} (BUILD=host)`, { cause });
   }
 }
 

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, realpathSync } from 'node:fs';
+import { advice, setting } from '../../../base/advice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { sandboxMtu } from '../../../cluster-model/contracts/topology.ts';
 import { writeStateFile } from './boot.ts';
@@ -66,7 +67,7 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
       throw new ClusterError(
         'boot-failed',
         `slirp4netns did not start: ${readValue(logFile)}`,
-        'to run the cluster without outbound access, use --offline',
+        advice`to run the cluster without outbound access, use ${setting('offline')}`,
       );
     child.unref();
     // This fails if the rule exists from an earlier start, or if the kernel has no policy routing.

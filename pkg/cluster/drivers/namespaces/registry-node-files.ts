@@ -1,5 +1,6 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, setting } from '../../../base/advice.ts';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { allRanges } from '../../../cluster-model/config/address-ranges.ts';
@@ -47,7 +48,7 @@ export async function checkNetworkSettings(
     throw new ClusterError(
       'boot-failed',
       "the Docker runtime supports mirrors only for docker.io, and not on the host's loopback interface",
-      'omit --mirror, or create the cluster with the containerd runtime',
+      advice`omit ${setting('mirror')}, or create the cluster with the containerd runtime`,
     );
 }
 

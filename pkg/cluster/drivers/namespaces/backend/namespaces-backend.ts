@@ -1,4 +1,4 @@
-import { advice, type Advice, coxswain } from '../../../../base/advice.ts';
+import { advice, type Advice, coxswain, setting } from '../../../../base/advice.ts';
 import { assert, must } from '../../../../base/assert.ts';
 import type { KubernetesVersion } from '../../../../base/kubernetes-version.ts';
 import { bootNodes, rerunBootstrap, type Bootstrap } from '../../../modes/bootstrap.ts';
@@ -96,8 +96,8 @@ export class NamespacesBackend implements ClusterBackend {
     if (this.driver.runtime === 'docker' && snapshotFeatures.includes(feature))
       throw new ClusterError(
         'command-failed',
-        `${feature}: not supported with --runtime=docker, because Docker's images cannot be saved`,
-        'create a cluster without --runtime=docker',
+        `${feature}: not supported with the Docker runtime, because Docker's images cannot be saved`,
+        advice`create a cluster without ${setting('runtime', 'docker')}`,
       );
   }
 
