@@ -92,6 +92,28 @@ export class PushedImages {
     return (await readdir(this.#file(repository)).catch(() => [])).filter(isTag).sort();
   }
 
+  /** Returns the content of each tag's file, by REPOSITORY:TAG. */
+  async readTags(): Promise<Readonly<Record<string, string>>> {
+    const tags: Record<string, string> = {};
+    for (const repository of await this.repositories()) {
+      for (const tag of await this.tags(repository)) {
+        tags[`${repository}:${tag}`] = await readFile(this.#file(repository, tag), 'utf8');
+      }
+    }
+    return tags;
+  }
+
+  /** Returns to the result of `readTags`. The blobs of those tags still exist, because none is ever removed. */
+  async restoreTags(saved: Readonly<Record<string, string>>, { keepsNewTags = false } = {}): Promise<void> {
+    const current = await this.readTags();
+    for (const name of Object.keys(keepsNewTags ? saved : { ...current, ...saved })) {
+      const [repository = '', tag] = name.split(':');
+      const text = saved[name];
+      if (text === undefined) await rm(this.#file(repository, tag));
+      else if (text !== current[name]) await replaceFile(this.#file(repository, tag), text);
+    }
+  }
+
   async repositories(): Promise<readonly string[]> {
     return (await readdir(this.#repositories).catch(() => [])).map((name) => name.replaceAll('+', '/')).sort();
   }

@@ -13,7 +13,7 @@ test('replaced builds are collected less and less often, until a container of on
   const running = new Set(['old']);
   const node = { runningImages: async () => running, images: jest.fn(), removeBuild: jest.fn(), close: jest.fn() };
   const options: BuildCollectorOptions = {
-    places: { layout: '', saved: '', replaced: '', checkpoints: '', nodes: '' },
+    places: { layout: '', saved: '', replaced: '', checkpoints: '', pushed: '', nodes: '' },
     connect: jest.fn(() => [node]),
     listUsers: async () => [],
   };

@@ -13,6 +13,7 @@ import { holdBlobs } from '../changes/work-directory.ts';
 import type { NodeImage } from '../node-images/node-runtime.ts';
 import { imageName, type LayoutImage } from '../oci/layout-index.ts';
 import { OciLayout } from '../oci/oci-layout.ts';
+import { PushedImages } from '../registry/pushed-images.ts';
 import {
   allImages,
   clusterBlobStores,
@@ -34,6 +35,8 @@ export interface ImageNames {
   /** The names of the cluster's snapshot that no longer count. */
   readonly dropped: readonly string[];
   readonly onNodes: ImagesByNode;
+  /** The tags of the local registry. */
+  readonly pushed: Readonly<Record<string, string>>;
 }
 
 /** Gives some names the meaning that they have in a checkpoint. */
@@ -91,7 +94,8 @@ export class CheckpointImages {
     const images = loaded.flatMap((row) => stores.image(row) ?? []);
     for (const image of images) await holdBlobs(directory, image, stores);
     if (images.length > 0) await syncDirectory(new OciLayout(directory).blobs);
-    const names: ImageNames = { loaded, dropped: droppedNames(places.saved), onNodes };
+    const pushed = await new PushedImages(places.pushed).readTags();
+    const names: ImageNames = { loaded, dropped: droppedNames(places.saved), onNodes, pushed };
     await replaceFile(path.join(directory, namesFile), JSON.stringify(names));
   }
 
@@ -100,6 +104,7 @@ export class CheckpointImages {
     const places = this.#places;
     const saved = readNames(places, id);
     if (saved === undefined) return;
+    await new PushedImages(places.pushed).restoreTags(saved.pushed, { keepsNewTags: keepsNewImages });
     const loaded = loadedImages(places.layout);
     const dropped = droppedNames(places.saved);
     const names = new Set([

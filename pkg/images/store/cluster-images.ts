@@ -27,6 +27,8 @@ export interface ImagePlaces {
   readonly replaced: string;
   /** Has a directory for the images of each checkpoint. */
   readonly checkpoints: string;
+  /** The storage of the local registry. */
+  readonly pushed: string;
   /** Has the nodes' disks. */
   readonly nodes: string;
 }
@@ -41,6 +43,7 @@ export function imagePlaces(stateDirectory: string): ImagePlaces {
     saved: path.join(sandboxFiles.saved.pathIn(root), 'images'),
     replaced: sandboxFiles.replacedImages.pathIn(root),
     checkpoints: sandboxFiles.checkpointImages.pathIn(root),
+    pushed: sandboxFiles.localRegistry.pathIn(root),
     nodes: sandboxFiles.nodes.pathIn(root),
   };
 }

@@ -149,6 +149,12 @@ export class NodeSession implements NodeCalls {
     const { paths } = await findOwnVolumes(await readDiskLayout(), this.#onThisNode(plan.volumes));
     await copies.save(volumesId, [...paths, ...(await listPodDirectories(plan))], [...mappedInodes]);
     await copies.protectImages(volumesId, imageIds);
+    await this.#confirmHold();
+  }
+
+  /** A kubelet that has restarted holds nothing. The call fails then, because its connection has closed. */
+  async #confirmHold(): Promise<void> {
+    await this.#hold?.kubelet.isRetrying();
   }
 
   syncVolumes(volumesId: string): Promise<void> {
@@ -230,9 +236,7 @@ export class NodeSession implements NodeCalls {
 
   async restoreVolumes(volumesId: string, directories: readonly string[]): Promise<void> {
     if (directories.length === 0) return;
-    // A kubelet that has restarted holds nothing. The call fails then, because its connection has closed.
-    const confirmUnused = async (): Promise<unknown> => this.#hold?.kubelet.isRetrying();
-    await this.#deps.copies.restore(volumesId, directories, confirmUnused);
+    await this.#deps.copies.restore(volumesId, directories, () => this.#confirmHold());
   }
 
   async restorePodFiles(volumesId: string, uids: readonly string[]): Promise<void> {

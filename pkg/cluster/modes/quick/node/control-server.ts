@@ -134,7 +134,7 @@ export class ControlServer implements Runnable {
     const { status, text, archive } = await this.#handle(request).catch(
       (err: unknown): Reply => ({
         status: 500,
-        text: errorMessage(err),
+        text: err instanceof ClusterError ? `${err.message}; ${err.fix}` : errorMessage(err),
       }),
     );
     if (archive === undefined) {

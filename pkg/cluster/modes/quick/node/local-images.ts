@@ -39,6 +39,7 @@ const places: ImagePlaces = {
   saved: `${directory}/saved/images`,
   replaced: `${directory}/replaced`,
   checkpoints: `${directory}/checkpoints`,
+  pushed: `${directory}/pushed`,
   nodes: '/run/coxswain-images/nodes',
 };
 const { layout } = places;
