@@ -117,6 +117,8 @@ export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying' | 'holdStarts
   listImages(): Promise<ImagesByNode[string]>;
   /** Notes the state of those of these pods' sandboxes that it sees for the first time. */
   recordSandboxes(uids: readonly string[]): Promise<void>;
+  /** Begins to compare the sandboxes with those notes, and returns at once. `inspect` has the result. */
+  checkSandboxes(): Promise<void>;
   /** Returns those of the node's volumes that pods can change, and that a rollback must not. */
   findForeignVolumes(volumes: readonly VolumeDirectory[]): Promise<readonly VolumeDirectory[]>;
   /** Copies the volumes and the logs of finished pods, and protects the images from the kubelet. */

@@ -74,6 +74,7 @@ function recordingNode(): NodeCalls {
     startControllers: async () => note('resume'),
     listImages: async () => [],
     recordSandboxes: async (uids) => void unchangedSandboxes.push(...uids),
+    checkSandboxes: jest.fn(),
     findForeignVolumes: async () => [],
     shutDownPods: async (uids) => note('shut down', uids),
     restorePodFiles: jest.fn(),

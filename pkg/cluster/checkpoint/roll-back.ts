@@ -111,6 +111,7 @@ async function waitUntilReady(agents: ClusterAgents, { clock, progress }: Rollba
 
 /** Returns a running cluster to a checkpoint. It keeps no record of its own progress, so it can always be repeated. */
 export async function rollBack(agents: ClusterAgents, name: string, options: RollbackOptions): Promise<void> {
+  await onAllNodes(agents, (node) => node.checkSandboxes());
   const checkpoint = await agents.objects.select(name, [...agents.nodes.keys()].sort());
   options.progress('restoring objects and volumes');
   try {

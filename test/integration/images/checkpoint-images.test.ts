@@ -17,7 +17,10 @@ let restoreNames: jest.Mock;
 
 const quiet = () => undefined;
 const load = (name: string, text: string) =>
-  manager.load([Readable.from([tarOf(sampleLayoutFiles({ [name]: sampleImage(text) }))])], quiet);
+  manager.load(
+    [Readable.from([tarOf(sampleLayoutFiles({ [name]: sampleImage(text) }))], { objectMode: false })],
+    quiet,
+  );
 const listIds = async () => Object.fromEntries((await manager.list()).map(({ name, id }) => [name, id]));
 
 beforeEach(async () => {

@@ -57,8 +57,7 @@ export class NodeSession implements NodeCalls {
   /** The functions that resume the paused pods. */
   readonly #resumers: (() => void)[] = [];
   #startControllers: (() => void) | undefined;
-  /** The first inspection decides which pods keep their sandboxes. */
-  #unchangedSandboxes: Promise<readonly string[]> | undefined;
+  #unchangedSandboxes: Promise<readonly string[]> = Promise.resolve([]);
   /** Undefined unless the kubelet takes part in this rollback. */
   #hold: AgentClient | undefined;
   #releasedAtMs: number | undefined;
@@ -95,6 +94,11 @@ export class NodeSession implements NodeCalls {
 
   async recordSandboxes(uids: readonly string[]): Promise<void> {
     if (uids.length > 0) await recordSandboxStates(await this.#readySandboxes(), uids);
+  }
+
+  async checkSandboxes(): Promise<void> {
+    // A sandbox that cannot be checked is replaced.
+    this.#unchangedSandboxes = findUnchangedSandboxes(() => this.#readySandboxes()).catch(() => []);
   }
 
   async clearPods(uids: readonly string[]): Promise<void> {
@@ -194,10 +198,9 @@ export class NodeSession implements NodeCalls {
 
   async inspect(checkpoint: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection> {
     const isHeld = this.#hold !== undefined;
-    if (isHeld) this.#unchangedSandboxes ??= this.#readySandboxes().then(findUnchangedSandboxes);
-    const [changedVolumes, unchangedSandboxes = []] = await Promise.all([
+    const [changedVolumes, unchangedSandboxes] = await Promise.all([
       this.#changedVolumes(checkpoint, volumes),
-      this.#unchangedSandboxes,
+      isHeld ? this.#unchangedSandboxes : [],
     ]);
     const presentPods = await this.#presentPods();
     return { node: this.#deps.nodeName, presentPods, unchangedSandboxes, isHeld, changedVolumes };

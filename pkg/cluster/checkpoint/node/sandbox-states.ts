@@ -77,9 +77,12 @@ export async function recordSandboxStates(sandboxes: readonly Sandbox[], uids: r
 }
 
 /** Returns the UIDs of the pods whose sandboxes still have their recorded state. */
-export async function findUnchangedSandboxes(sandboxes: readonly Sandbox[]): Promise<readonly string[]> {
+export async function findUnchangedSandboxes(
+  listSandboxes: () => Promise<readonly Sandbox[]>,
+): Promise<readonly string[]> {
   const recordedIds = await entriesIn(statesDirectory);
-  const recorded = sandboxes.filter(({ id }) => recordedIds.includes(id));
+  if (recordedIds.length === 0) return [];
+  const recorded = (await listSandboxes()).filter(({ id }) => recordedIds.includes(id));
   const states = await readStates(recorded);
   const uids: string[] = [];
   for (const { id, podUid } of recorded) {
