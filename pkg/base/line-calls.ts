@@ -8,8 +8,6 @@ export interface MethodCall {
   readonly args: readonly unknown[];
 }
 
-/** It is part of the error with which release 2.4.0 answers a new call. */
-
 export function callMethod(receiver: object, { method, args }: MethodCall): unknown {
   const methods = receiver as Record<string, (...args: unknown[]) => unknown>;
   return must(methods[method], 'the command calls a known method').apply(receiver, [...args]);

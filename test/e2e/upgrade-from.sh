@@ -31,6 +31,11 @@ install_package() {
 # is_since VERSION: compares it with that of RELEASE.
 is_since() { printf '%s\n' "$1" "$version" | sort --version-sort --check=quiet; }
 
+select_cluster() {
+  export COXSWAIN_CLUSTER=$1
+  cx kubectl config use-context "coxswain-$1"
+}
+
 check_data() {
   cx kubectl -n sample rollout status deployment web --timeout=3m
   # The pod's status can be from before the restart, and its Service is programmed a little later.
@@ -161,7 +166,7 @@ check_version_change() {
 }
 
 check_stopped_fork() {
-  export COXSWAIN_CLUSTER=copy
+  select_cluster copy
   [[ $(cx list) =~ copy\ +Stopped ]] || fail 'the stopped cluster is not listed'
   cx start --workers=1
   check_upgraded w1-k8s forked
@@ -174,7 +179,7 @@ check_cluster() {
   local type=$1 former_plugins
   create_with_release
   install_package .
-  export COXSWAIN_CLUSTER=default
+  select_cluster default
   if [ "$type" = docker-stopped ]; then cx start; else upgrade_running_cluster; fi
   check_upgraded m-k8s upgraded
   check_rollback

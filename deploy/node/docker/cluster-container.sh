@@ -45,8 +45,7 @@ unlock() {
 
 # pkg/cluster/modes/quick/container does the rest: the network, the firewall and containerd.
 run_node() {
-  # The Testcontainers module passes the command of release 2.1.0, and writes the host's settings to this file.
-  [ "${1:-}" != cluster ] || shift
+  # The Testcontainers module writes the host's settings to this file.
   if [ -e /etc/coxswain/boot.env ]; then set -a; . /etc/coxswain/boot.env; set +a; fi
   # Without its state, a start creates a new cluster, which rejects the kubeconfig of the last one.
   rm -f /etc/kubernetes/admin.conf

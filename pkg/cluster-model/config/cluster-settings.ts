@@ -39,7 +39,7 @@ export interface NetworkSettings {
   readonly mirrors: readonly RegistryMirror[];
   /** Absolute paths of PEM or DER files with CAs that nodes trust in addition to the host's. */
   readonly caFiles: readonly string[];
-  /** The registries for which nodes get the user's login. Up to release 2.5.0, they got all logins. */
+  /** The registries for which nodes get the user's login. */
   readonly registryLogins?: readonly string[];
   /** Serves a registry that accepts pushes at this port of localhost. */
   readonly localRegistryPort?: number;

@@ -12,7 +12,7 @@ export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
 export const controlSocket = '/run/coxswain.sock';
 export const logFile = '/var/log/single-node.log';
 
-/** The kubeconfig that a worker waits for. It is not kubelet.conf, where release 1.36.0 left an admin certificate. */
+/** The kubeconfig that a worker waits for. */
 export const joinFile = '/etc/kubernetes/node.conf';
 
 /** Returns the only service of a quick node apart from its container runtime. */

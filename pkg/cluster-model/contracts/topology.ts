@@ -103,7 +103,7 @@ export const engineHostName = 'host.docker.internal';
 /** The names by which nodes and pods reach the host: Coxswain's, Docker's and minikube's. */
 export const hostNames = ['host.coxswain.internal', engineHostName, 'host.minikube.internal'] as const;
 
-/** The node network of `make up`, of Vagrant, and of all clusters that release 2.0.0 or older created. */
+/** The node network of `make up` and of Vagrant, and the default of a record that names none. */
 export const nodeNetworkCidr = '192.168.1.0/24';
 export const podNetworkCidr = '172.16.0.0/16';
 export const apiPort = 6443;

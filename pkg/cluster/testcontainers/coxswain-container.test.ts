@@ -82,7 +82,6 @@ test("the container gets the built image, the engine's settings and the user's s
       Image: 'localhost/coxswain:built',
       Labels: { 'io.coxswain.saved-at': 'noon' },
       Cmd: [
-        'cluster',
         '--state=',
         '--tls-san=engine.example,k8s',
         ...savedFlags,

@@ -143,7 +143,6 @@ export class CoxswainContainer extends GenericContainer {
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
     const hasFastTimers = this.#fastTimers ?? isFastTimersEnvironment({ ...process.env, ...this.environment });
     this.createOpts.Cmd = [
-      'cluster',
       // A reused container that has stopped must not start with the objects of the last run.
       '--state=',
       `--tls-san=${names.join(',')}`,
