@@ -186,7 +186,7 @@ export const commands = {
   },
   upgrade: {
     group: clusters,
-    summary: 'Upgrade a running cluster to this release or another Kubernetes version',
+    summary: 'Upgrade a cluster to this release or another Kubernetes version',
     details: 'Pods keep running. Run the command again to resume an interrupted upgrade.',
     ...byName,
     flags: [...selection, ...settingFlags('existing', (row) => row.name === 'kubernetesVersion')],

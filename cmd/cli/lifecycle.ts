@@ -42,8 +42,8 @@ export async function stop(line: CommandLine, session: Session): Promise<void> {
 
 export async function upgrade(line: CommandLine, session: Session): Promise<void> {
   const { kubernetesVersion } = specOfFlags(line, process.cwd());
-  const { cluster, host } = selectCluster(line, session, line.args[0]);
-  await cluster.upgrade(kubernetesVersion);
+  const { clusters, stateDirectory, driver, host } = selectCluster(line, session, line.args[0]);
+  await clusters.upgrade(stateDirectory, { kubernetesVersion, driver });
   const result =
     kubernetesVersion === undefined ? 'Upgraded the cluster' : `The cluster runs Kubernetes ${kubernetesVersion}`;
   session.print(`${result} (${host.progress.totalSeconds.toFixed(1)} s).`);

@@ -2,7 +2,7 @@ import { withEntryPoint } from '../cli/command-names.ts';
 import type { components, tools } from './subcommands.ts';
 import { runProgram } from './run-program.ts';
 
-/** `page` and `play` are 1.36.0's names of the dashboard's and the playground's servers. Their bundles keep them. */
+/** `page` and `play` are the names of the bundles of the dashboard's and the playground's servers. */
 type EntryPoint =
   | Exclude<keyof typeof components | keyof typeof tools, 'playground' | 'kind'>
   | 'cli'

@@ -39,10 +39,7 @@ interface Deletion extends DeleteOptions {
 }
 
 /** Updates the context once the cluster runs, even if its workloads are not ready: the user needs it to fix them. */
-export async function withContextUpdate(
-  start: Promise<RunningCluster>,
-  update: () => Promise<void>,
-): Promise<RunningCluster> {
+export async function withContextUpdate<T>(start: Promise<T>, update: () => Promise<void>): Promise<T> {
   const running = await start.catch(async (err: unknown) => {
     if (err instanceof WorkloadsNotReadyError) await update();
     throw err;
@@ -103,12 +100,19 @@ export class Clusters extends ClusterDirectories {
     return this.#restart(this.locate(cluster), options.driver, (local) => local.reset(options));
   }
 
+  upgrade(
+    cluster: string,
+    { kubernetesVersion, driver }: Pick<ClusterSpec, 'kubernetesVersion' | 'driver'>,
+  ): Promise<void> {
+    return this.#restart(this.locate(cluster), driver, (local) => local.upgrade(kubernetesVersion));
+  }
+
   /** Updates the cluster's context after `work`, because the port or the credentials may have changed. */
-  async #restart(
+  async #restart<T>(
     location: ClusterLocation,
     driver: DriverName | undefined,
-    work: (local: LocalCluster) => Promise<RunningCluster>,
-  ): Promise<RunningCluster> {
+    work: (local: LocalCluster) => Promise<T>,
+  ): Promise<T> {
     const local = this.open(location.stateDirectory, driver);
     const updateContext = (): Promise<void> => {
       const recorded = local.record?.kubeconfigs;

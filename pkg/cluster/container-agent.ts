@@ -11,7 +11,6 @@ import { untilAborted } from '../base/signals.ts';
 import { ClusterError, notRunningError } from '../cluster-model/contracts/cluster-error.ts';
 import { Progress } from '../cluster-model/contracts/progress.ts';
 import {
-  unknownMethodMessage,
   type AgentEvent,
   type AgentRequest,
   type NodeAction,
@@ -84,9 +83,6 @@ function imageMethods(cluster: LocalCluster, progress: (detail: string) => void)
   return {
     imageLayers: async () => (await open()).images.layers(),
     loadImages: async () => (await open()).load([process.stdin], progress),
-    // Release 2.2.0 and older send a file, also to an agent that a later release has installed.
-    load: async ({ file }: { readonly file: string }) =>
-      (await open()).load([file], progress).finally(() => rm(file, { force: true })),
     listImages: async () => (await open()).listImages(),
     tagImage: async ({ reference, newName }: { readonly reference: string; readonly newName: string }) =>
       (await open()).tagImage(reference, newName, progress),
@@ -131,7 +127,6 @@ function methodsOf(
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
-    saveForFork: ({ file }) => cluster.save(file),
     checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),
     openBuildEngine: async ({ cacheBytesMax }) =>
@@ -190,7 +185,7 @@ export async function runAgent(): Promise<void> {
   };
   const methods = methodsOf(path.join(packageDirectory(), '..', 'state'), host);
   try {
-    const run = must(methods[method], unknownMethodMessage) as (params: unknown) => Promise<unknown>;
+    const run = must(methods[method], 'the host calls a known method') as (params: unknown) => Promise<unknown>;
     send({ type: 'result', value: await run(params) });
   } catch (err) {
     if (err instanceof OptionError) send({ type: 'bad-option', text: err.advice });

@@ -29,7 +29,7 @@ export interface HostConditions {
 const platformDriver: DriverName = process.platform === 'linux' ? 'namespaces' : 'docker';
 
 /**
- * Adds the defaults. The records of release 2.2.0 and older omit them, so the default of a setting that those have can
+ * Adds the defaults. Records of version 1 omit them, so the default of a setting that those have can
  * change only in a profile.
  */
 export function completeSpec(given: ClusterSpec): CompleteSpec {

@@ -49,7 +49,7 @@ export interface ClusterStatus {
   readonly nodes: readonly ClusterNode[];
   /** Whether the cluster listens on its API server's port, which then cannot change. */
   readonly holdsApiPort?: boolean;
-  /** The settings of the containers or VMs of release 1.36.0. They count only for a cluster without a record. */
+  /** The settings that existing containers or VMs have. They count only for a cluster without a record. */
   readonly unrecorded?: ClusterSpec | undefined;
   /** The URL includes a token. It is undefined if the current user cannot read that. */
   readonly dashboardUrl?: string | undefined;

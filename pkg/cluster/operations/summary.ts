@@ -7,6 +7,7 @@ import { LocalCluster } from '../cluster.ts';
 import { recordedServer } from '../contexts/cluster-context.ts';
 import { selectorOf, type ClusterLocation } from '../directories.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
+import { isOwnRelease } from '../migrations/release.ts';
 
 export interface ClusterSummary {
   /** For a cluster without a name, this is its directory. Commands accept either. */
@@ -20,7 +21,7 @@ export interface ClusterSummary {
   readonly nodesUp?: number;
   readonly nodes?: number;
   readonly server?: string;
-  /** Why the status is unknown, or degraded although the nodes run. */
+  /** Why the status is unknown, or what is wrong although the nodes run. */
   readonly error?: Advice;
 }
 
@@ -35,6 +36,8 @@ async function readFacts(location: ClusterLocation, host: ClusterHost): Promise<
   const finished = nodesUp === 0 ? 'Stopped' : nodesUp < nodes.length || exited.length > 0 ? 'Degraded' : 'Running';
   const server = recordedServer(record);
   const start = aboutCluster(selectorOf(location), coxswain('start'));
+  const upgrade = aboutCluster(selectorOf(location), coxswain('upgrade'));
+  const needsUpgrade = nodesUp > 0 && record !== undefined && !isOwnRelease(record);
   return {
     status: record?.isComplete === true ? finished : unfinished,
     driver: spec.driver,
@@ -43,6 +46,7 @@ async function readFacts(location: ClusterLocation, host: ClusterHost): Promise<
     ...(nodes.length > 0 && { nodesUp, nodes: nodes.length }),
     ...(server !== undefined && { server }),
     ...(exited.length > 0 && { error: advice`${exited.join(' and ')} exited; run ${start}` }),
+    ...(needsUpgrade && { error: advice`it runs another release of Coxswain; run ${upgrade}` }),
   };
 }
 

@@ -57,7 +57,9 @@ export type NodeContainerState = (typeof containerStates)[number];
 export async function readStates(
   all: readonly NodeContainer[],
 ): Promise<(container: NodeContainer) => NodeContainerState> {
-  const statuses = await Promise.all([...new Set(all.map(({ cluster }) => cluster))].map((each) => each.status()));
+  const statuses = await Promise.all(
+    [...new Set(all.map(({ cluster }) => cluster))].map((each) => each.statusOfAnyRelease()),
+  );
   const nodes = new Map(statuses.flatMap((status) => status.nodes).map((node) => [hostnameOfNode(node), node]));
   return ({ name }) => {
     const node = nodes.get(name);

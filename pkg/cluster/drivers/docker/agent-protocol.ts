@@ -6,7 +6,6 @@
 import { PassThrough, type Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
-import { errorMessage } from '../../../base/errors.ts';
 import { OptionError } from '../../../base/option-error.ts';
 import { ClusterError, type ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
@@ -18,14 +17,6 @@ export interface AgentRequest {
   /** Whether progress is shown on a terminal. */
   readonly isTerminal: boolean;
   readonly hasBody?: boolean;
-}
-
-/** An agent exits with this message if it lacks a method. */
-export const unknownMethodMessage = 'the host calls a known method';
-
-/** Reports whether a call has failed because the agent lacks the method. */
-export function isOlderAgent(err: unknown): boolean {
-  return errorMessage(err).includes(unknownMethodMessage);
 }
 
 export type AgentEvent =

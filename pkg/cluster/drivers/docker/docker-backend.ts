@@ -12,10 +12,10 @@ import type { CheckpointAction } from '../../checkpoint/contracts.ts';
 import type { BuildRequest, BuiltImage } from '../../../builder/build-request.ts';
 import type { DockerEndpoint } from '../../../builder/docker-endpoint.ts';
 import { withUploadedContexts } from './upload-contexts.ts';
-import { ClusterError, notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { ForwardedPort, DownOptions } from '../../../cluster-model/contracts/node.ts';
 import type { Progress } from '../../../cluster-model/contracts/progress.ts';
-import { isOlderAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
+import { type AgentCaller, type NodeState } from './agent-protocol.ts';
 import { requireBuildSocket } from './build-relay.ts';
 import type { ClusterContainer } from './cluster-container.ts';
 import { mountsInContainer } from './container-config.ts';
@@ -27,7 +27,6 @@ import { isUserService } from './host-checks.ts';
 import { outliveLogout } from '../../../host/lingering.ts';
 import { withServer } from '../../../host/admin-kubeconfig.ts';
 import { saveConnection } from '../../../host/connection.ts';
-import { holdsVolumes } from '../../saved/mounted-volumes.ts';
 import {
   settingsWith,
   type ClusterSpec,
@@ -83,8 +82,6 @@ export interface AgentMethods {
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
-  /** The same. `save` of release 2.5.0 and older leaves out the volumes that are in a mount. */
-  saveForFork(params: { readonly file: string }): Promise<SaveResult>;
   checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   build(params: BuildRequest): Promise<BuiltImage>;
   openBuildEngine(params: { readonly cacheBytesMax: number }): Promise<unknown>;
@@ -212,12 +209,7 @@ export class DockerBackend implements ClusterBackend {
   }
 
   async #saveInContainer(file: string): Promise<SaveResult> {
-    const method = this.#context.spec.mounts.some(holdsVolumes) ? 'saveForFork' : 'save';
-    return this.#call(await this.#running(), method, { file }).catch((err: unknown) => {
-      if (!isOlderAgent(err)) throw err;
-      const problem = 'the cluster runs a release that cannot copy the volumes in a mount';
-      throw new ClusterError('not-up', problem, 'start or upgrade it with this release first');
-    });
+    return this.#call(await this.#running(), 'save', { file });
   }
 
   /** A change of the version may have begun or finished, even if the command failed. */
