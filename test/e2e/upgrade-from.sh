@@ -46,13 +46,14 @@ check_data() {
   fail "the volume's file is not served $1"
 }
 
-# load_image NAME: loads a copy of the built-in busybox under this name.
+# load_image NAME: loads a copy of the built-in nginx under this name. A copy of busybox would have the ID of an image
+# that the kubelet has pulled, which a pod may then use only under the pulled name.
 load_image() {
-  node dist/coxswain/start.cjs internal export-images docker "$builds/checkout/state/cache/layout" busybox:latest \
+  node dist/coxswain/start.cjs internal export-images docker "$builds/checkout/state/cache/layout" nginx:latest \
     > "$home/image.tar"
   mkdir -p "$home/image"
   tar -C "$home/image" -xf "$home/image.tar"
-  sed -i "s|docker.io/library/busybox:latest|$1|" "$home/image/manifest.json"
+  sed -i "s|docker.io/library/nginx:latest|$1|" "$home/image/manifest.json"
   tar -C "$home/image" -cf "$home/image.tar" .
   cx load "$home/image.tar"
 }
@@ -80,7 +81,7 @@ run_on() {
 
 # check_images NODE TAG: the loaded image must run, and so must built:TAG, on top of the image that RELEASE has built.
 check_images() {
-  run_on "$1" before:1 true
+  run_on "$1" before:1 nginx -v
   can_build || return 0
   build_image "$2" built:released
   run_on "$1" built:released grep -x released /builds
