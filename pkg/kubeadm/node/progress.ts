@@ -12,7 +12,7 @@ export interface RunProgress {
   readonly secrets: { readonly token?: string; readonly certificateKey?: string };
 }
 
-/** Earlier releases recorded two more settings, on which no finished step depends. */
+/** A stored record may have two more settings, on which no finished step depends. */
 function upgradeProgress(stored: RunProgress): RunProgress {
   const { bootstrapTokens: _tokens, ...settings } = stored.settings;
   if (!isJsonObject(settings['cluster'])) return { ...stored, settings };

@@ -11,7 +11,7 @@ export interface StoredSettings {
 }
 
 /**
- * Converts what an earlier release has left on a node or in the cluster. Users can restore backups and run single
+ * Converts what another release has left on a node or in the cluster. Users can restore backups and run single
  * phases, so nothing records that a migration has run. Each recognizes its input, and survives an interruption.
  */
 export interface Migration {
