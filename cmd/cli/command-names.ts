@@ -38,7 +38,6 @@ export function splitCommand(argv: readonly string[]): { readonly name: string; 
 /** Returns the arguments of `coxswain`, starting with the name of the bundle that handles them. */
 export function withEntryPoint(argv: readonly string[]): readonly string[] {
   const [first = ''] = argv;
-  if (first === 'playground') return ['play', ...argv.slice(1)];
   if (['', '__complete', 'kind', imageGroup].includes(first) || first.startsWith('-') || isCommand(first))
     return ['cli', ...argv];
   return argv;

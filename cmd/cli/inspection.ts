@@ -156,7 +156,7 @@ export async function dashboard(line: CommandLine, session: Session): Promise<vo
     if (found.dashboardUrl !== undefined && flags.length === 0) return show(found.dashboardUrl);
     flags.push(`--kubeconfig=${provideConnectionFile(cluster.stateDirectory)}`);
   }
-  const [program, ...args] = builtInCommand(host.bundle, ['page', ...flags]);
+  const [program, ...args] = builtInCommand(host.bundle, ['dashboard-server', ...flags]);
   const server = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   createInterface({ input: server.stdout }).once('line', show);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => server.kill(signal));

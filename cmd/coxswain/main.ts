@@ -2,14 +2,8 @@ import { withEntryPoint } from '../cli/command-names.ts';
 import type { components, tools } from './subcommands.ts';
 import { runProgram } from './run-program.ts';
 
-/** `page` and `play` are the names of the bundles of the dashboard's and the playground's servers. */
 type EntryPoint =
-  | Exclude<keyof typeof components | keyof typeof tools, 'playground' | 'kind'>
-  | 'cli'
-  | 'internal'
-  | 'page'
-  | 'play'
-  | NodeTool;
+  Exclude<keyof typeof components | keyof typeof tools, 'kind'> | 'cli' | 'internal' | 'dashboard-server' | NodeTool;
 /** These work only through their start scripts on a node, so the help does not list them. */
 type NodeTool = 'systemctl' | 'journalctl';
 type Load = () => Promise<{ readonly main: (argv: readonly string[]) => Promise<void> }>;
@@ -43,8 +37,8 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   crictl: () => import('../crictl/main.ts'),
   systemctl: () => import('../systemctl/main.ts'),
   journalctl: () => import('../journalctl/main.ts'),
-  page: () => import('../dashboard/main.ts'),
-  play: () => import('../playground/main.ts'),
+  'dashboard-server': () => import('../dashboard-server/main.ts'),
+  playground: () => import('../playground/main.ts'),
   internal: () => import('../internal/main.ts'),
   cli: () => import('../cli/main.ts'),
 };

@@ -33,5 +33,5 @@ export async function main(argv: readonly string[]): Promise<void> {
   const given = options.optional('port');
   const socket = await listen(given === undefined ? undefined : options.int('port'));
   process.stdout.write(`http://127.0.0.1:${(socket.address() as AddressInfo).port}${siteRoot}\n`);
-  await runMain(createLogger('play', 'warn'), (signal) => runServices([new SiteServer(site, socket)], signal));
+  await runMain(createLogger('playground', 'warn'), (signal) => runServices([new SiteServer(site, socket)], signal));
 }

@@ -10,11 +10,7 @@ import { release } from './release.mjs';
 
 // V8 parses a whole file before it runs any of it, and keeps the text. From a file of its own, a command starts in half
 // the time and with 15 MB less memory.
-const directories = readdirSync('cmd').filter((name) => name !== 'coxswain' && existsSync(`cmd/${name}/main.ts`));
-// dist/coxswain/page.cjs and play.cjs are released paths.
-const bundleNames = { dashboard: 'page', playground: 'play' };
-const directoryOf = new Map(directories.map((directory) => [bundleNames[directory] ?? directory, directory]));
-const programs = [...directoryOf.keys()];
+const programs = readdirSync('cmd').filter((name) => name !== 'coxswain' && existsSync(`cmd/${name}/main.ts`));
 
 /** Generates the entry point of a single command's bundle. Like coxswain.cjs, it takes the command's name first. */
 const entries = {
@@ -25,7 +21,7 @@ const entries = {
       resolveDir: 'cmd/coxswain',
       // tsconfig.json does not apply to a generated file. Without the directive, no part of the bundle would be strict.
       contents: `'use strict';
-import { main } from '../${directoryOf.get(path)}/main.ts';
+import { main } from '../${path}/main.ts';
 import { runProgram } from './run-program.ts';
 const [name, ...argv] = process.argv.slice(2);
 runProgram('${path === 'cli' ? 'coxswain' : path}', async () => {

@@ -10,7 +10,7 @@ const locationAwareSources = new Set([
   'cmd/coxswain/code-cache.ts',
   'cmd/coxswain/compile.ts',
   'cmd/coxswain/start.ts',
-  'cmd/dashboard/main.ts',
+  'cmd/dashboard-server/main.ts',
   'cmd/envtest-assets/main.ts',
   'cmd/kube-apiserver/main.ts',
   'cmd/playground/main.ts',

@@ -35,7 +35,7 @@ const networkTools = [
 ];
 /** These commands run on nodes and not in pods. In the image, the combined bundle starts them, more slowly. */
 const nodeOnlyCommands = new Set(
-  'cluster cri-docker crictl etcdctl journalctl kubeadm kubelet page single-node systemctl'.split(' '),
+  'cri-docker crictl dashboard-server etcdctl internal journalctl kubeadm kubelet single-node systemctl'.split(' '),
 );
 
 /** Returns the file with the first layer of the component images, which later builds reuse. */
