@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Clock, Timer } from '../clock.ts';
 import { attempt } from '../errors.ts';
 
-export interface WatchOptions {
+export interface PathWatchOptions {
   readonly clock: Clock;
   /** How often to call the listener while the kernel cannot watch the path. */
   readonly fallbackMs: number;
@@ -19,7 +19,7 @@ export interface WatchOptions {
  */
 export function watchPath(
   target: string,
-  { clock, fallbackMs, names }: WatchOptions,
+  { clock, fallbackMs, names }: PathWatchOptions,
   listener: () => void,
 ): () => void {
   let watcher: FSWatcher | undefined;

@@ -1,5 +1,5 @@
-import type { OptionRow, OptionTable } from '../options.ts';
 import { wrapText } from '../wrap-text.ts';
+import type { OptionRow, OptionTable } from './option-table.ts';
 
 /** In a narrower column, wrapped descriptions would be harder to read than long lines. */
 const wrappedColumnsMin = 40;

@@ -21,7 +21,7 @@ interface Spelled {
   readonly letters?: string;
 }
 
-export interface FlagValue<Flag> extends Spelled {
+export interface ScannedValue<Flag> extends Spelled {
   readonly kind: 'flag';
   readonly flag: Flag;
   readonly value: string;
@@ -33,13 +33,13 @@ export type FlagProblem<Flag> =
 
 /** `index` is the position of the word in the command line. Nothing follows `--`. */
 export type FlagToken<Flag> = { readonly index: number } & (
-  | FlagValue<Flag>
+  | ScannedValue<Flag>
   | FlagProblem<Flag>
   | { readonly kind: 'argument'; readonly value: string }
   | { readonly kind: '--'; readonly rest: readonly string[] }
 );
 
-type FlagResult<Flag> = FlagValue<Flag> | FlagProblem<Flag>;
+type FlagResult<Flag> = ScannedValue<Flag> | FlagProblem<Flag>;
 
 function withValue<Flag extends FlagSyntax>(
   spelled: Spelled,

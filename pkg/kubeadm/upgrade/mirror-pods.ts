@@ -9,7 +9,3 @@ export function mirrorPod(component: Component, { session, node }: UpgradeContex
   const name = `${component}-${node.nodeName}`;
   return session.client.get(pods, { namespace: 'kube-system', name }).catch(ignoreCodes('notFound'));
 }
-
-export function isPodReady(pod: Pod | undefined): boolean {
-  return pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
-}

@@ -1,3 +1,4 @@
+import { isPodReady } from '../../api/pod.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import { versionOf } from '../config/cluster-version.ts';
@@ -10,7 +11,7 @@ import { recordGenerated } from '../node/generated-files.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
 import { backUpEtcd, backupDirectory, restoreEtcd, type EtcdBackup } from './backups.ts';
 import { upgradedManifest } from './manifest-edits.ts';
-import { isPodReady, mirrorPod } from './mirror-pods.ts';
+import { mirrorPod } from './mirror-pods.ts';
 import { type UpgradeContext, currentVersion } from './upgrade-context.ts';
 
 /** Certificates that a component reads when it starts. */
@@ -29,7 +30,10 @@ interface RunningPod {
 
 async function runningPod(component: Component, context: UpgradeContext): Promise<RunningPod> {
   const pod = await mirrorPod(component, context);
-  return { hash: pod?.metadata.annotations?.['kubernetes.io/config.hash'], isReady: isPodReady(pod) };
+  return {
+    hash: pod?.metadata.annotations?.['kubernetes.io/config.hash'],
+    isReady: pod !== undefined && isPodReady(pod),
+  };
 }
 
 /**

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { CommandFailure } from '../command.ts';
 import { needsReload, readSavedUnit, readUnit, saveUnit, type Service } from '../units/loaded-units.ts';
-import { setting } from '../units/parse-unit.ts';
+import { settingValue } from '../units/parse-unit.ts';
 import { servicesDirectory, stateFile } from '../units/service-state.ts';
 import {
   adminUnits,
@@ -62,7 +62,7 @@ export function enable({ name }: Service, invocation: Invocation): void {
   const unit = readUnit(root, name);
   if (unit.loadState === 'masked') throw new CommandFailure(`Failed to enable unit: Unit ${fragment} is masked`);
   if (isEnabled(root, name)) return;
-  if (setting(unit, 'WantedBy') === '') {
+  if (settingValue(unit, 'WantedBy') === '') {
     printError(
       `${name}.service has no WantedBy=multi-user.target in its [Install] section, so it will not start at boot.`,
     );

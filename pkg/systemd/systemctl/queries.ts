@@ -1,7 +1,7 @@
 /** The verbs that list units, or answer one question about them. Formats and exit codes are systemd's. */
 import { loadService, type Service } from '../units/loaded-units.ts';
 import { matchingNames, servicesIn } from '../units/names.ts';
-import { setting } from '../units/parse-unit.ts';
+import { settingValue } from '../units/parse-unit.ts';
 import { type ActiveState, readServiceState, servicesDirectory } from '../units/service-state.ts';
 import { parseUnitBoolean } from '../units/syntax.ts';
 import { isMask, readUnitFiles, unitDirectories, unitFileState } from '../units/unit-files.ts';
@@ -78,7 +78,8 @@ export function listUnits(invocation: Invocation): number {
     const { unit, state } = loadService(root, name);
     if (state.activeState === 'inactive' && !includesInactive) continue;
     const states = [unit.loadState, state.activeState, state.subState];
-    if (isSelected(name, states, invocation)) rows.push([`${name}.service`, ...states, setting(unit, 'Description')]);
+    if (isSelected(name, states, invocation))
+      rows.push([`${name}.service`, ...states, settingValue(unit, 'Description')]);
   }
   printTable(['UNIT', 'LOAD', 'ACTIVE', 'SUB', 'DESCRIPTION'], rows, invocation);
   return 0;

@@ -1,6 +1,6 @@
 /** "systemctl show", in systemd's format. */
 import { needsReload, type Service } from '../units/loaded-units.ts';
-import { setting, settingList, type Unit } from '../units/parse-unit.ts';
+import { settingValue, settingList, type Unit } from '../units/parse-unit.ts';
 import { formatTimeSpan, isAssignment, parseCommand, splitWords } from '../units/syntax.ts';
 import { unitFileState } from '../units/unit-files.ts';
 import type { Invocation } from './invocation.ts';
@@ -37,7 +37,7 @@ function properties(service: Service, invocation: Invocation): Readonly<Record<s
   const startTime = activeSeconds === undefined ? '' : formatTimestamp(activeSeconds, invocation);
   return {
     Id: `${name}.service`,
-    Description: setting(unit, 'Description'),
+    Description: settingValue(unit, 'Description'),
     LoadState: unit.loadState,
     ActiveState: state.activeState,
     SubState: state.subState,
@@ -52,18 +52,18 @@ function properties(service: Service, invocation: Invocation): Readonly<Record<s
     FragmentPath: fragmentPath,
     DropInPaths: dropInPaths.join(' '),
     NeedDaemonReload: yesOrNo(needsReload(root, unit)),
-    Type: setting(unit, 'Type'),
-    Restart: setting(unit, 'Restart'),
-    RestartUSec: formatTimeSpan(Number.parseInt(setting(unit, 'RestartSec'))),
-    TimeoutStopUSec: formatTimeSpan(Number.parseInt(setting(unit, 'TimeoutStopSec'))),
-    RemainAfterExit: setting(unit, 'RemainAfterExit'),
-    KillMode: setting(unit, 'KillMode'),
+    Type: settingValue(unit, 'Type'),
+    Restart: settingValue(unit, 'Restart'),
+    RestartUSec: formatTimeSpan(Number.parseInt(settingValue(unit, 'RestartSec'))),
+    TimeoutStopUSec: formatTimeSpan(Number.parseInt(settingValue(unit, 'TimeoutStopSec'))),
+    RemainAfterExit: settingValue(unit, 'RemainAfterExit'),
+    KillMode: settingValue(unit, 'KillMode'),
     ExecStartPre: settingList(unit, 'ExecStartPre').map(commandText).join('\n'),
     ExecStart: settingList(unit, 'ExecStart').map(commandText).join('\n'),
     ExecReload: settingList(unit, 'ExecReload').map(commandText).join('\n'),
     Environment: environmentText(unit),
     EnvironmentFiles: settingList(unit, 'EnvironmentFile').map(environmentFileText).join('\n'),
-    WorkingDirectory: setting(unit, 'WorkingDirectory'),
+    WorkingDirectory: settingValue(unit, 'WorkingDirectory'),
   };
 }
 

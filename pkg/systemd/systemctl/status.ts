@@ -6,7 +6,7 @@ import { attempt } from '../../base/errors.ts';
 import { runJournalctl } from '../journal/journalctl.ts';
 import type { NodeRoot } from '../node-root.ts';
 import type { Service } from '../units/loaded-units.ts';
-import { setting, settingList, type Unit } from '../units/parse-unit.ts';
+import { settingValue, settingList, type Unit } from '../units/parse-unit.ts';
 import { readStateFields } from '../units/service-state.ts';
 import { formatTimeSpan } from '../units/syntax.ts';
 import { unitFileState } from '../units/unit-files.ts';
@@ -83,7 +83,7 @@ function activeText({ state }: Service, invocation: Invocation): string {
 }
 
 function conditionFields(unit: Unit, root: NodeRoot): readonly Field[] {
-  const awaitedPath = setting(unit, 'X-WaitForPath');
+  const awaitedPath = settingValue(unit, 'X-WaitForPath');
   if (awaitedPath !== '' && !root.exists(awaitedPath)) return [['Condition', `waiting for ${awaitedPath}`]];
   const unmet = settingList(unit, 'ConditionPathExists').find((condition) =>
     condition.startsWith('!') ? root.exists(condition.slice(1)) : !root.exists(condition),
@@ -120,7 +120,7 @@ export async function printStatus(service: Service, invocation: Invocation): Pro
     ['Docs', settingList(unit, 'Documentation').join(' ')],
     ...processFields(service, root),
   ];
-  print(`${symbols[state.activeState] ?? '●'} ${name}.service - ${setting(unit, 'Description')}`);
+  print(`${symbols[state.activeState] ?? '●'} ${name}.service - ${settingValue(unit, 'Description')}`);
   for (const [label, text] of fields) {
     if (text !== '') print(`${(label && `${label}:`).padStart(12)} ${text}`);
   }

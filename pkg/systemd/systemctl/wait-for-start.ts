@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type CommandContext, CommandFailure } from '../command.ts';
 import { readLogEnd } from '../journal/log-files.ts';
 import type { NodeRoot } from '../node-root.ts';
-import { setting, type Unit } from '../units/parse-unit.ts';
+import { settingValue, type Unit } from '../units/parse-unit.ts';
 import { logFile, readServiceState, readStateFields, runningProcess } from '../units/service-state.ts';
 
 const startTimeoutMs = 90_000;
@@ -51,9 +51,9 @@ async function waitForContainerd(root: NodeRoot): Promise<string> {
 export async function waitForStart(unit: Unit, { root, printError }: CommandContext): Promise<void> {
   const id = `${unit.name}.service`;
   let result = await waitForJob(root, unit.name);
-  if (result === 'success' && setting(unit, 'Type') === 'notify') result = await waitForContainerd(root);
+  if (result === 'success' && settingValue(unit, 'Type') === 'notify') result = await waitForContainerd(root);
   if (result === 'success') return;
-  if (result === 'waiting') return printError(`${id} will start once ${setting(unit, 'X-WaitForPath')} exists.`);
+  if (result === 'waiting') return printError(`${id} will start once ${settingValue(unit, 'X-WaitForPath')} exists.`);
   throw new CommandFailure(
     `Job for ${id} ${failureReasons[result] ?? 'canceled'}.\n` +
       `See "systemctl status ${id}" and "journalctl -xeu ${id}" for details.`,

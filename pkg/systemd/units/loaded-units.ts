@@ -2,7 +2,7 @@
 import { shellQuote } from '../../base/shell/quote.ts';
 import type { NodeRoot } from '../node-root.ts';
 import { directiveNames, directives } from './directives.ts';
-import { parseUnit, setting, settingList, type Unit } from './parse-unit.ts';
+import { parseUnit, settingValue, settingList, type Unit } from './parse-unit.ts';
 import { logFile, logTime, readServiceState, type ServiceState, stateFile } from './service-state.ts';
 import { isEnabled, readUnitFiles } from './unit-files.ts';
 
@@ -21,7 +21,7 @@ export function readUnit(root: NodeRoot, name: string): Unit {
 /** Returns the settings as a Bash array, with a line for each entry of a list. */
 function supervisorSettings(unit: Unit): string {
   const entries = directiveNames.map((name) => {
-    const value = directives[name].isList ? settingList(unit, name).join('\n') : setting(unit, name);
+    const value = directives[name].isList ? settingList(unit, name).join('\n') : settingValue(unit, name);
     return `  [${name}]=${shellQuote(value)}\n`;
   });
   return `unit=(\n  [LoadState]=${unit.loadState}\n${entries.join('')})\n`;

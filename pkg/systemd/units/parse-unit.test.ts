@@ -1,4 +1,4 @@
-import { parseUnit, setting, settingList, type Unit } from './parse-unit.ts';
+import { parseUnit, settingValue, settingList, type Unit } from './parse-unit.ts';
 import { formatTimeSpan, parseTimeSpanMs, splitWords } from './syntax.ts';
 
 function withDropIn(text: string): Unit {
@@ -15,7 +15,7 @@ test.each([
 ])('a file can have %s', (_, text) => {
   const unit = withDropIn(text);
   expect(unit.warnings).toEqual([]);
-  expect(setting(unit, 'Restart')).toBe('always');
+  expect(settingValue(unit, 'Restart')).toBe('always');
 });
 
 test.each([
@@ -29,7 +29,7 @@ test.each([
 
 test('an empty value restores the default', () => {
   const unit = withDropIn('[Service]\nRestartSec=5\nRestartSec=\nExecStart=\nExecStart=web %N %H 5%%');
-  expect(setting(unit, 'RestartSec')).toBe('100ms');
+  expect(settingValue(unit, 'RestartSec')).toBe('100ms');
   expect(settingList(unit, 'ExecStart')).toEqual(['web web m-k8s 5%']);
 });
 

@@ -15,7 +15,7 @@ export interface Unit {
 }
 
 /** Returns the value of a directive that is not a list, or else its default or ''. */
-export function setting(unit: Unit, directive: DirectiveName): string {
+export function settingValue(unit: Unit, directive: DirectiveName): string {
   const fallback = directive === 'Description' ? `${unit.name}.service` : directives[directive].default;
   return unit.settings[directive]?.at(-1) ?? fallback ?? '';
 }
@@ -65,7 +65,7 @@ function environmentWarnings(line: string): readonly string[] {
 function startCommandsError(unit: Unit): string | undefined {
   const { length } = settingList(unit, 'ExecStart');
   if (length === 0) return 'Service has no ExecStart=, ExecStop=, or SuccessAction=. Refusing.';
-  if (length === 1 || setting(unit, 'Type') === 'oneshot') return undefined;
+  if (length === 1 || settingValue(unit, 'Type') === 'oneshot') return undefined;
   return 'Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services. Refusing.';
 }
 

@@ -1,6 +1,7 @@
+import { isPodReady } from '../../../api/pod.ts';
 import { parseDurationMs } from '../../../base/duration.ts';
 import { waitFor } from '../../connections/api.ts';
-import { isPodReady, mirrorPod } from '../mirror-pods.ts';
+import { mirrorPod } from '../mirror-pods.ts';
 import type { UpgradeContext } from '../upgrade-context.ts';
 import { isAllInOnePod, separatePod, sharedComponents, splitAllInOneManifests } from './all-in-one-manifests.ts';
 import type { Migration } from './migration.ts';
