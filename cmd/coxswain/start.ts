@@ -15,7 +15,7 @@ import { runBundle } from './run-bundle.ts';
 const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withEntryPoint(process.argv.splice(2)));
 const bundle = path.join(__dirname, '../coxswain.cjs');
-const isService = process.argv[2] === 'internal' && ['forward', 'page', 'uplink'].includes(process.argv[3] ?? '');
+const isService = process.argv[2] === 'internal' && ['forward', 'uplink'].includes(process.argv[3] ?? '');
 const program = path.join(__dirname, `${isService ? 'cluster-services' : path.basename(process.argv[2] ?? '')}.cjs`);
 // Sets the process name that pgrep and top show. The command line is unchanged.
 try {

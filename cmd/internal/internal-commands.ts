@@ -11,7 +11,6 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   'checkpoint-agent': async ({ args: [, nodeName = '', criSocket] }) =>
     (await import('../../pkg/cluster/checkpoint/agent/run-agent.ts')).runCheckpointAgent(nodeName, criSocket),
   forward: serve,
-  page: serve,
   'export-images': async (options) =>
     (await import('../../pkg/images/store/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
   listen: (options) => handOverPorts(options.args.slice(1)),

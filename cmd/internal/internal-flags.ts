@@ -14,7 +14,7 @@ export const internalFlags: readonly OptionRow[] = [
   },
   { name: 'state-dir', type: 'string', description: "The cluster's state directory." },
   { name: 'state-file', type: 'string', description: 'forward: file to write these ports to.' },
-  { name: 'page-file', type: 'string', description: "forward, page: file that contains the dashboard's token." },
+  { name: 'page-file', type: 'string', description: "forward: file that contains the dashboard's token." },
   {
     name: 'machines',
     type: 'list',

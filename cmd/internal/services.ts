@@ -48,7 +48,7 @@ export function serve(options: Options): Promise<void> {
 
 function logRotations(name: string, options: Options, logger: Logger): readonly Runnable[] {
   const log = sandboxLogs.find((each) => each === name);
-  const root = name === 'page' ? path.dirname(options.required('page-file')) : options.optional('lab-dir');
+  const root = options.optional('lab-dir');
   if (log === undefined || root === undefined) return [];
   return [logRotation(sandboxLog(root, log), new SystemClock(), logger)];
 }
@@ -114,7 +114,6 @@ function imageCollectors(root: string, options: Options, logger: Logger): readon
 }
 
 function servicesOf(name: string, options: Options, logger: Logger): readonly Runnable[] {
-  if (name === 'page') return dashboardServers(options, 3);
   if (name === 'forward') {
     const [host = '', port = ''] = options.required('target').split(':');
     const target = { host, port: Number(port) };
