@@ -132,7 +132,7 @@ function startRollback(nodeName?: string) {
     progress: (detail) => (status = detail),
     note: (text) => notes.push(text),
   }).then(
-    () => (status = 'done'),
+    ({ hasOtherBuild }) => (status = hasOtherBuild ? 'done, with another build' : 'done'),
     (err: Error) => (status = err.message),
   );
   return async (ms = 500) => {
@@ -641,16 +641,22 @@ describe('a rollback waits', () => {
   });
 });
 
-describe('a rollback changes nothing', () => {
+test('a rollback crosses an upgrade of Coxswain, and reports it', async () => {
   const setApiServer = (image: string) =>
     set('pods', 'kube-system/kube-apiserver-node', {
       metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } },
       spec: { containers: [{ image }] },
     });
+  setApiServer('first');
+  await checkpoint();
+  setApiServer('second');
+  expect(await runRollback()).toBe('done, with another build');
+});
+
+describe('a rollback changes nothing', () => {
   const silent = { spec: {}, status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } };
 
   beforeEach(async () => {
-    setApiServer('first');
     await checkpoint();
     set('secrets', 'shop/new');
   });
@@ -658,7 +664,6 @@ describe('a rollback changes nothing', () => {
   test.each<[string, () => unknown]>([
     ['has been deleted or has joined again', () => set('minions', 'node', null)],
     ['the kubelet of node does not respond', () => set('minions', 'node', silent)],
-    ['the control plane has been upgraded', () => setApiServer('second')],
     ['encryption configuration has changed', () => Object.assign(store, { fingerprint: 'other' })],
     ['kube-controller-manager is not running', () => jest.spyOn(node, 'stopControllers').mockResolvedValue(false)],
     ['no API server', () => jest.spyOn(node, 'holdStarts').mockRejectedValue(new Error('no API server'))],

@@ -15,6 +15,7 @@ import {
   type PlanSummary,
   type StartSummary,
   type VolumeDirectory,
+  type SelectedCheckpoint,
 } from '../contracts.ts';
 import type { CheckpointStorage, SavedObjects } from './checkpoint-storage.ts';
 import { isInDiscovery } from './discovery.ts';
@@ -25,7 +26,7 @@ import { isRestarted, podsByUid, type PodsByUid, startingPods, uidsOf } from './
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
 import { configuresItsNetwork, isAddOn } from './pod-roles.ts';
 import { directoriesShowing } from './pod-volumes.ts';
-import { comparedCollections, requireReadable, requireSameCluster } from './preconditions.ts';
+import { comparedCollections, hasOtherBuild, requireReadable, requireSameCluster } from './preconditions.ts';
 import {
   describeObject,
   listUnreadyOwners,
@@ -95,14 +96,21 @@ export class ObjectSession implements ObjectCalls {
     return this.#deps.checkpoints.listVolumesIds();
   }
 
-  async select(name: string, nodes: readonly string[]): Promise<CheckpointSummary> {
+  async select(name: string, nodes: readonly string[]): Promise<SelectedCheckpoint> {
     const { checkpoints, store, clock } = this.#deps;
     const saved = await checkpoints.load(name, store);
     const entries = await store.read(comparedCollections);
     requireSameCluster(saved, { nodes, storeFingerprint: store.fingerprint, entries });
     const { restartPods, takenAtMs, volumesId, servedPorts } = saved;
     this.#selected = { ...saved, entries: withoutElapsedTime(saved.entries, takenAtMs, clock.nowMs()) };
-    return { restartPods, takenAtMs, volumesId, nodes, servedPorts };
+    return {
+      restartPods,
+      takenAtMs,
+      volumesId,
+      nodes,
+      servedPorts,
+      hasOtherBuild: hasOtherBuild(saved.entries, entries),
+    };
   }
 
   async listVolumes(): Promise<readonly VolumeDirectory[]> {

@@ -37,12 +37,13 @@ function requireSameVersion(saved: StoreEntries, live: StoreEntries): void {
   if (savedVersion !== liveVersion) {
     throw cannotRollBack(`the checkpoint has Kubernetes ${savedVersion}, and the cluster now has ${liveVersion}`);
   }
-  // The checkpoint would give kube-proxy and the other add-ons their former images.
+}
+
+/** Whether Coxswain has been upgraded since a checkpoint, which then has the add-ons of the former build. */
+export function hasOtherBuild(saved: StoreEntries, live: StoreEntries): boolean {
   const savedImage = apiServerImage(saved);
   const liveImage = apiServerImage(live);
-  if (savedImage !== undefined && liveImage !== undefined && savedImage !== liveImage) {
-    throw cannotRollBack('the control plane has been upgraded since the checkpoint');
-  }
+  return savedImage !== undefined && liveImage !== undefined && savedImage !== liveImage;
 }
 
 function requireSameNode(name: string, saved: StoreEntries, live: StoreEntries): void {

@@ -23,6 +23,8 @@ const agentStartMs = 60_000;
 
 interface CheckpointTarget extends Pick<ClusterAgents, 'images'> {
   readonly nodes: readonly NamespaceNode[];
+  /** Brings the add-ons to this build of Coxswain. */
+  upgrade(): Promise<void>;
 }
 
 function connectToAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
@@ -53,14 +55,14 @@ async function openSession(node: NamespaceNode): Promise<AgentClient> {
   );
 }
 
-async function withAgents(
+async function withAgents<T>(
   { nodes, images }: CheckpointTarget,
-  use: (agents: ClusterAgents) => Promise<void>,
-): Promise<void> {
+  use: (agents: ClusterAgents) => Promise<T>,
+): Promise<T> {
   const clients = new Map<NamespaceNode, AgentClient>();
   try {
     await finishAll(nodes.map(async (node) => clients.set(node, await openSession(node))));
-    await use({
+    return await use({
       objects: must(nodes[0] && clients.get(nodes[0]), 'a running cluster has a node').objects,
       images,
       nodes: new Map([...clients].map(([node, client]) => [hostnameOfNode(node), client.node])),
@@ -70,7 +72,7 @@ async function withAgents(
   }
 }
 
-export function runCheckpointAction(
+export async function runCheckpointAction(
   cluster: CheckpointTarget,
   action: CheckpointAction,
   name: string,
@@ -86,12 +88,17 @@ export function runCheckpointAction(
         ),
       );
     case 'roll back':
-    case 'roll back and keep new images':
-      return progress.loggedPhase('rolled back', (detail) =>
+    case 'roll back and keep new images': {
+      const { hasOtherBuild, restartPods } = await progress.loggedPhase('rolled back', (detail) =>
         withAgents(cluster, (agents) =>
           rollBack(agents, name, { ...options, progress: detail, keepsNewImages: action !== 'roll back' }),
         ),
       );
+      if (!hasOtherBuild) return;
+      progress.note('The checkpoint is from before an upgrade of Coxswain, so it is upgraded now.');
+      await cluster.upgrade();
+      return runCheckpointAction(cluster, restartPods ? 'take' : 'take and keep pods', name, progress);
+    }
     case 'delete':
       return progress.loggedPhase('checkpoint deleted', () =>
         withAgents(cluster, (agents) => deleteCheckpoint(agents, name)),

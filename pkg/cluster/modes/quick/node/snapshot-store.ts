@@ -78,7 +78,9 @@ export class SnapshotStore {
       if (isReset) throw this.#initialError;
       return false;
     }
-    await this.#inSession((agents) => rollBack(agents, name, { ...this.#silently, keepsNewImages: isReset }));
+    await this.#inSession(async (agents) => {
+      await rollBack(agents, name, { ...this.#silently, keepsNewImages: isReset });
+    });
     return true;
   }
 
