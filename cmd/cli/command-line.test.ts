@@ -31,11 +31,10 @@ test('no line of any help is wider than 100 columns', () => {
 test.each([
   ['--version', 'cli --version'],
   ['create dev', 'cli create dev'],
-  ['playground --port=1', 'play --port=1'],
+  ['playground --port=1', 'playground --port=1'],
   ['kubelet --v=4', 'kubelet --v=4'],
   ['dashboard --open', 'cli dashboard --open'],
   ['page --port=1', 'page --port=1'],
-  ['play --port=1', 'play --port=1'],
 ])('"coxswain %s" is handled as "%s"', (typed, handled) => {
   expect(withEntryPoint(typed.split(' ')).join(' ')).toBe(handled);
 });

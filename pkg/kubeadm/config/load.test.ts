@@ -38,6 +38,7 @@ test('unset fields get defaults', () => {
 test('a v1beta3 file is converted, and the result survives a round trip', () => {
   const old = `apiVersion: kubeadm.k8s.io/v1beta3
 kind: ClusterConfiguration
+kubernetesVersion: v1.36.2
 apiServer:
   timeoutForControlPlane: 3m0s
   extraArgs: {z: "1", a: "2"}

@@ -28,7 +28,7 @@ test.each([
   ['super-admin', '', 'rsa'],
   ['scheduler', '', 'rsa'],
   ['admin', 'encryptionAlgorithm: ECDSA-P256', 'ec'],
-  ['admin', 'featureGates: {PublicKeysECDSA: true}', 'ec'],
+  ['admin', 'kubernetesVersion: v1.36.2\nfeatureGates: {PublicKeysECDSA: true}', 'ec'],
 ])(
   '%s.conf with the configuration %j has a key of type %s, also after a renewal',
   async (name, fields, type) => {

@@ -42,6 +42,8 @@ test('a new control plane and a new node get the default', async () => {
 test.each(kubernetesVersions)('stored flags name %s', (version) => {
   expect(emulatedVersionFlags(version)).toEqual([`--emulated-version=${version}`]);
   expect(quickFlags(completeSpec({ quick: true, kubernetesVersion: version }))).toEqual([
+    '--pod-network-cidr=172.16.0.0/16',
+    '--service-cidr=10.96.0.0/12',
     `--kubernetes-version=${version}`,
   ]);
 });

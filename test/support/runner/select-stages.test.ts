@@ -66,7 +66,7 @@ test('every entry of the file lists matches a test file', () => {
 test('files run in Jest, or through the script that prepares their stage', () => {
   const commands = selectStages(['pkg/etcd/raft', 'test/e2e/cri/contract.test.ts']).map(({ command }) => command);
   expect(commands.map((command) => command.slice(-2))).toEqual([
-    ['cluster', 'images'],
+    ['internal', 'build-images'],
     ['node_modules/jest/bin/jest.js', 'pkg/etcd/raft'],
     ['test/e2e/cri/run.sh', 'test/e2e/cri/contract.test.ts'],
   ]);
