@@ -29,7 +29,7 @@ const requestFlags: readonly FlagRow[] = [
     completes: 'file',
     description: 'Read settings from a Coxswain or kind config file, or "-" for stdin. Flags override them.',
   },
-  { name: 'from', value: 'FILE', completes: 'file', description: 'Restore a snapshot from "coxswain save".' },
+  { name: 'from', value: 'FILE', completes: 'file', description: 'Restore a file of "coxswain save".' },
   ...settingFlags('new'),
   {
     name: 'preset',
@@ -127,9 +127,9 @@ export const commands = {
   },
   save: {
     group: clusters,
-    summary: 'Save a snapshot of a running cluster to a file',
+    summary: 'Save a running cluster to a file',
     details:
-      'The snapshot contains the objects, volumes, loaded images and private keys. Restore it with "coxswain create --from FILE".',
+      'The file contains the objects, volumes, loaded images and private keys. Restore it with "coxswain create --from FILE".',
     usage: '[NAME] FILE',
     completes: 'file',
     argumentsMax: 2,
@@ -187,7 +187,8 @@ export const commands = {
   upgrade: {
     group: clusters,
     summary: 'Upgrade a cluster to this release or another Kubernetes version',
-    details: 'Pods keep running. Run the command again to resume an interrupted upgrade.',
+    details:
+      'Pods restart for another release of Coxswain, and keep running for another Kubernetes version. Run the command again to resume an interrupted upgrade.',
     ...byName,
     flags: [...selection, ...settingFlags('existing', (row) => row.name === 'kubernetesVersion')],
   },
@@ -316,7 +317,7 @@ export const commands = {
   },
   'docker-env': {
     group: images,
-    summary: "Point Docker's clients at the cluster's build engine",
+    summary: "Point Docker's clients at the cluster's builder",
     details: 'Run it as: eval "$(coxswain docker-env)". Every node gets what you then build, load or tag.',
     ...byName,
     flags: [

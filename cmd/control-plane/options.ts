@@ -48,7 +48,7 @@ export const controlPlaneOptions: OptionTable = {
       name: 'state',
       type: 'string',
       description:
-        'Load the initial objects from a file of --save, a cluster snapshot, an etcd 3 snapshot, the output of "kubectl get -o yaml", or a "kubectl cluster-info dump" directory.',
+        'Load the initial objects from a file of --save, a saved cluster, a backup of etcd 3, the output of "kubectl get -o yaml", or a "kubectl cluster-info dump" directory.',
     },
     { name: 'save', type: 'string', description: 'Save all objects to this file on exit, for use with --state.' },
     {
