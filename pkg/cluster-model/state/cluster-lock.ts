@@ -9,7 +9,7 @@ import { isFullDisk } from './disk-full.ts';
 /**
  * One command changes a cluster at a time. Each contender creates a file of its own in the state directory, and holds
  * the lock if it then finds no file of another live process. No contender ever takes over another's file, so a killed
- * holder needs no recovery.
+ * holder needs no recovery. A file names its holder by PID, so the lock does not exclude other PID namespaces or hosts.
  *
  * Commands that change only images share the lock. The last number in the names of their files starts with a zero.
  */

@@ -57,7 +57,7 @@ export class ClusterContainer {
       await this.container.putArchive(part, { path: volumeMount.Target });
   }
 
-  /** Calls a method of the agent. See lifecycle/container-agent.ts. */
+  /** Calls a method of the agent. See pkg/cluster/container-agent.ts. */
   call(method: string, params: unknown, caller?: AgentCaller): Promise<unknown> {
     return callAgent(this.container, containerCommand(this.#label, 'cluster', 'agent'), { method, params }, caller);
   }

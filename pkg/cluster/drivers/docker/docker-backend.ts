@@ -1,4 +1,4 @@
-/** The host's side of each command on a Docker cluster. lifecycle/container-agent.ts does the work. */
+/** The host's side of each command on a Docker cluster. pkg/cluster/container-agent.ts does the work. */
 import path from 'node:path';
 import { createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
