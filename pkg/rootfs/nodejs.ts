@@ -1,4 +1,4 @@
-/** Prepares Debian's Node.js for a quick start. docs/decisions/0012-nodejs-of-the-nodes.md has the measurements. */
+/** Prepares Debian's Node.js for a quick start. nodejs.md has the measurements. */
 import { existsSync, readdirSync } from 'node:fs';
 import { chmod, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * The layer store has the unpacked layers that a cluster's nodes share. Each entry is the former directory of a
- * containerd snapshot, and nodes have a symbolic link in its place. docs/decisions/0013-shared-layers.md has the reasons.
+ * containerd snapshot, and nodes have a symbolic link in its place. README.md has the reasons.
  *
  *   ID/fs     the layer's files
  *   ID/link   the symbolic link. Nodes have hard links to it, so the file system counts the references.

@@ -1,4 +1,5 @@
 // `coxswain docker-env`, for an ordinary user whose host has neither an engine nor a network.
+// The tests of Tilt and ko run if those are in PATH. conda-forge has both.
 import { copyFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';

@@ -1,4 +1,5 @@
 // Random sequences of image commands. After each step, a new pod on a worker must agree with the model.
+// SEED and STEPS select the sequence.
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { Developer } from './developer.ts';
 import { modelNames, NameModel, registryPort } from './name-model.ts';

@@ -144,7 +144,10 @@ describe('with a Docker Engine', () => {
   }, 300_000);
 
   test('an engine starts for tests', async () => {
-    const commands = blockOf('test/README.md', 'engine.sh start').replaceAll('/tmp/engine', `${folder}/engine`);
+    const commands = blockOf('test/support/docker/README.md', 'engine.sh start').replaceAll(
+      '/tmp/engine',
+      `${folder}/engine`,
+    );
     expect(await run(docker + commands)).toMatch(/Loaded image: \S*busybox:latest\n.* 20\d\d\n$/);
   });
 

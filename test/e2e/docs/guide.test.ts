@@ -44,7 +44,7 @@ test(
 test(
   'the built-in resource guide works',
   async () => {
-    expect(await follow('docs/development/resource.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
+    expect(await follow('pkg/api/kinds/README.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
   },
   timeoutMs,
 );
@@ -52,7 +52,7 @@ test(
 test(
   'the admission plugin guide works',
   async () => {
-    expect(await follow('docs/development/admission-check.md')).toContain('Tests:       1 passed, 1 total');
+    expect(await follow('pkg/apiserver/admission/README.md')).toContain('Tests:       1 passed, 1 total');
   },
   timeoutMs,
 );
@@ -78,7 +78,7 @@ test(
 test(
   'the lesson guide works',
   async () => {
-    expect(await follow('docs/development/lesson.md')).toMatch(/Tests: +\d+ skipped, 4 passed/);
+    expect(await follow('pkg/dashboard/lessons/README.md')).toMatch(/Tests: +\d+ skipped, 4 passed/);
   },
   timeoutMs,
 );

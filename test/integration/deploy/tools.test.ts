@@ -226,7 +226,7 @@ systemctl cat kubelet | grep '^# /'`);
   });
 
   asRoot("the manual's drop-in adds a flag", () => {
-    const example = blockOf('docs/node-services.md', 'systemctl daemon-reload');
+    const example = blockOf('docs/administration.md', 'systemctl daemon-reload');
     expect(run(`rm /run/flags; ${example}\nwritten /run/flags; cat /run/flags`)).toMatch(/^<.*<--max-pods=42>\n$/);
   });
 

@@ -113,3 +113,9 @@ test.each([
 ])('finds the versions of releases in %j', (text, lines) => {
   expect(linesWithVersion(text)).toEqual(lines);
 });
+
+test('in the manual, only the changelog, the list of formats and the measurements name a release', () => {
+  const exceptions = ['docs/CHANGELOG.md', 'docs/reference/file-formats.md', 'docs/performance.md'];
+  const pages = listFiles(/^(README|docs\/.*)\.md$/).filter((page) => !exceptions.includes(page));
+  expect(findLines(pages, linesWithVersion)).toEqual([]);
+});

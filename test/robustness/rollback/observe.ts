@@ -30,7 +30,7 @@ const volatileFields = new Set([
   'endpoints.kubernetes.io/last-change-trigger-time',
 ]);
 
-/** docs/reference/clusters.md lists these among what a rollback leaves alone. */
+/** docs/checkpoints.md lists these among what a rollback leaves alone. */
 const ignoredObjects = /\/(events|leases) |\/serviceaccounts kube-system\/.*(controller|collector|binder|publisher)$/;
 
 async function listCollections(client: ApiClient): Promise<readonly string[]> {

@@ -1,4 +1,4 @@
-/** Compares `coxswain kubectl` with upstream's on generated commands. See test/README.md. */
+/** Compares `coxswain kubectl` with upstream's on generated commands. See test/upstream/README.md. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
