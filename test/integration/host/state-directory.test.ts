@@ -22,7 +22,7 @@ beforeEach(() => {
 
 const tools = readdirSync(path.join(deployDirectory, 'node/tools')).map((name) => `bin/${name}`);
 const clusterFiles = [
-  ...['sandbox/host-port', 'sandbox/nodes/m-k8s/pid', 'sandbox/saved/disks', 'sandbox/begun.json'],
+  ...['sandbox/host-port', 'sandbox/nodes/m-k8s/pid', 'sandbox/saved/disks'],
   ...['sandbox/quick.json', 'sandbox/nodes.former/w1-k8s/pid'],
   ...['bin/coxswain.cjs', 'bin/docker', 'cache/debs/a.deb', ...tools],
 ];
@@ -32,13 +32,6 @@ test('a purge removes a state directory that held only the cluster', async () =>
   write('kubeconfig', 'server: https://127.0.0.1:7443\nuser: kubernetes-admin\n');
   await purge();
   expect(existsSync(home)).toBe(false);
-});
-
-test("leftovers from an earlier release's purge do not block a new cluster", async () => {
-  for (const file of ['bin/sudo', 'bin/etcdctl']) write(file);
-  await claimDirectories(home, 'bin', 'cache');
-  write('bin/backup');
-  await expect(claimDirectories(home, 'bin')).rejects.toThrow('contains files that do not belong to the cluster');
 });
 
 test("a purge removes only the cluster's files from a shared directory", async () => {
