@@ -99,7 +99,7 @@ images: dist/coxswain.cjs ## Build the node images, with BusyBox compiled from s
 playground-site: node_modules ## Build the playground as a static site into dist/site
 	@npx tsx deploy/build/build-site.ts
 
-package: build playground-site ## Build the Debian package, the npm archives and the node image into dist/package (RELEASE=1, FAST=1)
+package: build playground-site ## Build the Debian package, the archives and the node image into dist/package (RELEASE=1, FAST=1)
 	@deploy/package/build-all.sh $(call switch_flag,RELEASE,release) $(call switch_flag,FAST,fast)
 
 release: node_modules ## Record the cost baseline, commit and tag VERSION, and build its packages

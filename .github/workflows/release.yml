@@ -44,7 +44,7 @@ jobs:
           path: |
             dist/package/*.deb
             dist/package/*.tgz
-            dist/package/coxswain-image-*.tar.gz
+            dist/package/*.tar.gz
           if-no-files-found: error
 
   cluster:

@@ -1,9 +1,10 @@
 #!/bin/bash
 # Usage: build-all.sh [--release] [--fast]
 #
-# Writes the Debian package, the npm archives and the node image of a built checkout to dist/package. With --release, it
-# fails if the nodes have a lesser component than intended, or if npm's registry would reject an archive. With --fast,
-# the node archive is larger. This is shell because it only runs the other scripts.
+# Writes the Debian package, the npm archives, the standalone archive and the node image of a built checkout to
+# dist/package. With --release, it fails if the nodes have a lesser component than intended, if the standalone archive is
+# left out, or if npm's registry would reject an archive. With --fast, the node archive is larger. This is shell because
+# it only runs the other scripts.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 is_release=false compression=() bundle=dist/coxswain.cjs out=dist/package
@@ -26,8 +27,10 @@ fi
 # Without this download, the Debian package would get an older kubectl.
 if $is_release; then deploy/fetch-clients.sh; fi
 deploy/package/build-package.sh .coxswain/cache $bundle $out
-npx tsx deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${compression[@]}"
+node_archive=$(npx tsx deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${compression[@]}" | tail -1)
+echo "$node_archive"
 deploy/package/build-node-image.sh .coxswain $bundle $out
 archive=$(node deploy/package/pack-archive.mjs $out)
 echo "$archive"
+deploy/package/build-standalone.sh "$archive" "$node_archive" $out || { [ $? = 77 ] && ! $is_release; }
 if $is_release; then npx tsx deploy/package/publish-npm.ts $out --check; fi

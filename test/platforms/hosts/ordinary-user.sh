@@ -52,6 +52,13 @@ prepare_mocks() {
   cat "$mocks/cert.pem" >> "$root/etc/ssl/certs/ca-certificates.crt"
 }
 
+# This host has no Node.js and no Go, so it gets the tests of the Go fixture as a program.
+prepare_standalone() { # prepare_standalone ROOT GIVEN
+  rm -r "$1"/opt/node "$1"/usr/local/bin/{node,npm,npx} "$1"/usr/local/lib/node_modules
+  cp "$packages"/coxswain-linux-*.tar.gz docs/{installation.md,fixtures/coxswain_test.go} test/platforms/hosts/standalone/* "$2"
+  (cd "$2" && CGO_ENABLED=0 go test -c -o go-tests ./*_test.go)
+}
+
 # Runs in new mount and PID namespaces, so that all mounts and processes end with it.
 enter() {
   local host=$1 work=$2 root=$2/root
@@ -64,6 +71,8 @@ enter() {
   npx esbuild test/platforms/hosts/first-cluster.ts --bundle --platform=node --log-level=warning --outfile="$work/home/dev/given/first-cluster.cjs"
   if [ "$host" = clone ]; then
     git clone -q --bare --single-branch . "$work/home/dev/given/coxswain.git"; cp -L /etc/resolv.conf "$root/etc/resolv.conf"
+  elif [ "$host" = standalone ]; then
+    prepare_standalone "$root" "$work/home/dev/given"
   else
     cp "$packages"/coxswain-{[0-9]*,node-*}.tgz "$work/home/dev/given/"
   fi
@@ -83,6 +92,11 @@ enter() {
   # A chroot may not create user namespaces. Node.js switches to the user, because the bare host has no tool for that.
   cp "$cache/user/usr/bin/busybox" "$root/run/"; mkdir "$root/run/old"
   cd "$root"; pivot_root . run/old; /run/busybox umount -l /run/old; /run/busybox rm /run/busybox; cd /home/dev
+  if [ "$host" = standalone ]; then
+    /usr/bin/env -i HOME=/home/dev PATH=/home/dev/.local/bin:/usr/local/bin:/usr/bin:/bin \
+      setpriv --reuid=1000 --regid=1000 --clear-groups bash given/install-and-test.sh
+    return
+  fi
   /usr/bin/env -i HOME=/home/dev PATH=/home/dev/.local/bin:/usr/local/bin:/usr/bin:/bin \
     ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt} CHECKS="${CHECKS:-}" \
     /usr/local/bin/node given/first-cluster.cjs "$host" ${CREATE_FLAGS:-}
@@ -97,9 +111,10 @@ test/platforms/hosts/make-root.sh user "$cache/user" > "$cache/user-root.log" 2>
 for host in "$@"; do
   case $host in
     debian | bare | single-id) network=(--net); fetch_buildkit ;;
+    standalone) network=(--net); mkdir -p "$cache/debian" ;;
     # This host needs the npm registry and Debian's mirror. Its cluster is offline.
     clone) network=() ;;
-    *) echo "ordinary-user.sh: unknown host $host; choose from debian, bare, single-id and clone" >&2; exit 2 ;;
+    *) echo "ordinary-user.sh: unknown host $host; choose from debian, bare, single-id, standalone and clone" >&2; exit 2 ;;
   esac
   echo "== $host"; work=$(mktemp -d "$cache/run.XXXXXX")
   unshare --mount --pid --fork --kill-child=SIGKILL "${network[@]}" -- test/platforms/hosts/ordinary-user.sh --enter "$host" "$work"

@@ -1,0 +1,4 @@
+#!/bin/sh
+# The coxswain command of the standalone archive. It may be called through a symbolic link.
+lib=$(dirname "$(readlink -f "$0")")/../lib
+exec "$lib/nodejs/node" "$lib/node_modules/coxswain/deploy/package/command.cjs" "$@"
