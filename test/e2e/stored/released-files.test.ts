@@ -243,7 +243,10 @@ test("check-operator's command line gives a report with the same fields and plan
   const [seconds, plansPerMinute, notes] = [expect.any(Number), expect.any(Number), expect.any(Array)] as unknown[];
   for (const release of ['b1412221', 'e91122d6', 'dfcad222']) {
     const file = path.join(samples, '..', release, 'check-operator/report.json');
-    const released = JSON.parse(readFileSync(file, 'utf8')) as object;
+    // The reports repeat their command line, in which this flag had its former name.
+    const released = JSON.parse(
+      readFileSync(file, 'utf8').replaceAll('--confirm-patience', '--confirm-time'),
+    ) as object;
     expect(JSON.parse(output)).toMatchObject({ ...released, seconds, plansPerMinute, notes });
   }
 });
