@@ -22,6 +22,11 @@ addresses=() gateways=() service_ranges=()
 hosts=$(< "$root/hosts")
 
 mount_disk() {
+  local directory
+  # A volatile overlay leaves a mark that fails the next mount.
+  for directory in "${directories[@]}"; do
+    if [[ $directory = */work && -e $node/$directory/work/incompat ]]; then rm -r "$node/$directory/work/incompat"; fi
+  done
   mkdir -p "${directories[@]/#/"$node/"}"
   [ -d "$node/var-lib/root" ] || mkdir -m 700 "$node/var-lib/root"
   mount --all --fstab "$node/fstab" --types overlay,none

@@ -8,14 +8,10 @@
 # This is shell because only root of the nodes can read all of those files.
 set -eu
 
-# sync_layers SNAPSHOT...: syncing the whole file system would also wait for whatever else the user has written, so
-# small layers are synced file by file.
+# sync_layers SNAPSHOT...: as in sync-trees.sh. The caller sets DISPOSABLE for a temporary cluster.
 sync_layers() {
-  if [ "$(find "$1" -type d -o -type f | head -n 100 | wc -l)" -lt 100 ]; then
-    find "$@" '(' -type d -o -type f ')' -exec sync -- {} +
-  else
-    sync --file-system "$1"
-  fi
+  [ -z "${DISPOSABLE:-}" ] || return 0
+  find "$@" '(' -type d -o -type f ')' -print0 | xargs --null --max-args=64 --max-procs=16 sync --
 }
 
 # move_to_store SNAPSHOT: its path stays valid throughout, and containers that have mounted it notice nothing.
@@ -59,7 +55,7 @@ link_layer() {
     rm -r "$target"
     ln -PT "$link" "$target"
   done
-  dirname --zero "$link" "$@" | xargs --null sync "$store"
+  [ -n "${DISPOSABLE:-}" ] || dirname --zero "$link" "$@" | xargs --null sync "$store"
 }
 
 # copy_layer SOURCE TARGET...
@@ -91,7 +87,7 @@ store_built_in_layers() {
     pids="$pids $!"
   done
   for pid in $pids; do wait "$pid"; done
-  sync "$store" "${1%/*}"
+  [ -n "${DISPOSABLE:-}" ] || sync "$store" "${1%/*}"
 }
 
 # merge_layers STORE STORE_ON_NODE move|copy SNAPSHOT...

@@ -4,6 +4,7 @@ import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { SystemClock } from '../base/clock.ts';
 import { attempt, errorMessage } from '../base/errors.ts';
+import { setDisposable } from '../base/files/disposable-files.ts';
 import { shellArgument } from '../base/shell/quote.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from './checkpoint/contracts.ts';
@@ -217,6 +218,8 @@ export class LocalCluster {
     const existed = existsSync(this.stateDirectory);
     const onWait = (pid: number): void => this.#host.print(`Waiting for another command on this cluster (pid ${pid})`);
     const holding = (): Promise<T> => {
+      const owner = attempt(() => stateFiles.record.read(this.stateDirectory))?.owner;
+      setDisposable(this.stateDirectory, owner !== undefined);
       if (isShared) return work();
       this.#isLocked = true;
       return work().finally(() => (this.#isLocked = false));

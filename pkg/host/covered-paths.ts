@@ -3,7 +3,7 @@ import { existsSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../base/errors.ts';
 import { isAtOrBelow } from '../cluster-model/config/cluster-settings.ts';
-import { binOf, cacheOf, sandboxOf } from '../cluster-model/state/layout.ts';
+import { ownedDirectoriesOf } from '../cluster-model/state/layout.ts';
 
 /** Returns the path of an existing file, and what that becomes after each symbolic link on the way. */
 function spellingsOf(file: string): readonly string[] {
@@ -26,5 +26,5 @@ export function coveredPaths(cover: string, files: readonly string[]): readonly 
 
 /** A user can replace each of a cluster's directories with a link to another disk. */
 export function clusterDirectories(stateDirectory: string): readonly string[] {
-  return [stateDirectory, sandboxOf(stateDirectory), binOf(stateDirectory), cacheOf(stateDirectory)];
+  return [stateDirectory, ...ownedDirectoriesOf(stateDirectory)];
 }

@@ -1,6 +1,8 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Advice } from '../base/advice.ts';
+import { errorMessage } from '../base/errors.ts';
+import { isDisposable } from '../base/files/disposable-files.ts';
 import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
 import { clusterDirectories, coveredPaths } from './covered-paths.ts';
 import { findExecutable } from './find-executable.ts';
@@ -10,6 +12,7 @@ import { currentRootfs, withOwnLibraries } from './rootfs.ts';
 import { checkResult, runCommand, mustRun } from './run-command.ts';
 import { sandboxPid } from './sandbox-process.ts';
 import { withStandardUmask } from './standard-umask.ts';
+import { syncTreesCommand } from './sync-trees.ts';
 import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
 import { sandboxOf, cacheOf } from '../cluster-model/state/layout.ts';
 
@@ -107,15 +110,23 @@ export class Toolbox {
     return result;
   }
 
-  /** Resolves when everything that was written to the file system of `directory` is on the disk. */
-  async sync(directory: string): Promise<void> {
-    if (!existsSync(directory)) return;
-    const run = ([program, ...args]: Command): Promise<string> =>
-      mustRun(program, [...args, '-f', directory], { fix: 'check the disk with "dmesg"' });
-    // The root filesystem may be missing or damaged.
-    await run(withOwnLibraries(currentRootfs(cacheOf(this.#stateDirectory)), 'usr/bin/sync')).catch((err: unknown) =>
-      findExecutable('sync') === undefined ? Promise.reject(err as Error) : run(['sync']),
+  /**
+   * Resolves when the files of these trees are on the disk, unless they are disposable. With `sinceMs`, it skips the
+   * files that have not changed since that time.
+   */
+  async sync(directories: string | readonly string[], sinceMs?: number): Promise<void> {
+    const trees = [directories].flat().filter((directory) => existsSync(directory) && !isDisposable(directory));
+    if (trees.length === 0) return;
+    const command = syncTreesCommand(
+      trees.map((tree) => path.resolve(tree)),
+      sinceMs,
     );
+    const options = { fix: 'check the disk with "dmesg"' };
+    await this.mustRun(command, options).catch((err: unknown) => {
+      // The root filesystem may be damaged. After a failed write, a second attempt would wrongly succeed.
+      if (errorMessage(err).includes(': error syncing ') || findExecutable('sync') === undefined) throw err;
+      return mustRun(command[0], command.slice(1), options);
+    });
   }
 
   /** Returns the error for a command that could not create its namespaces. */

@@ -16,7 +16,7 @@ import { replaceFile } from '../base/files/replace-file.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { finishAll, inParallel } from '../host/in-parallel.ts';
 import { hasRootfs, installRootfs, selectRootfs, withOwnLibraries } from '../host/rootfs.ts';
-import { mustRun, runCommand } from '../host/run-command.ts';
+import { mustRun } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { scriptCommand } from '../host/shell-script.ts';
 import { isComponentImage } from '../images/store/built-in-images.ts';
@@ -92,17 +92,11 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
     await mustRun(busybox, scriptCommand('unpack-node-archive.sh', [busybox, file, into, ...zstd]), { fix });
   };
   const source = new OciLayout(path.join(directory, 'layout'));
-  const flushes: Promise<unknown>[] = [];
-  const extractPart = async (name: string): Promise<void> => {
-    await extract(path.join(directory, name), target);
-    // The disk writes while the next archives are extracted, which shortens the caller's sync. That one reports errors.
-    flushes.push(runCommand(busybox, ['sync', '-f', target]).catch(() => undefined));
-  };
   const archives = [
-    ...parts.map((name) => () => extractPart(name)),
+    ...parts.map((name) => () => extract(path.join(directory, name), target)),
     ...layers.map((digest) => () => extract(blobFile(source.blobs, digest), blobFile(`${target}/layers`, digest))),
   ];
-  await inParallel(archives, availableParallelism(), (run) => run()).finally(() => Promise.all(flushes));
+  await inParallel(archives, availableParallelism(), (run) => run());
   await new OciLayout(path.join(target, 'layout')).copyBlobs(source, await source.refs());
   await extract(path.join(directory, 'links.tar.zst'), target);
   await mustRun(busybox, ['rm', '-rf', `${target}/layers`], { fix });

@@ -3,6 +3,7 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { errorCode } from '../errors.ts';
+import { isDisposable } from './disposable-files.ts';
 
 export interface ReplaceOptions {
   /** The exact mode of the new file, regardless of the umask. Defaults to 0666 with the umask applied. */
@@ -26,6 +27,7 @@ export function isTemporaryName(name: string): boolean {
 const cannotSyncDirectory = new Set(['EINVAL', 'ENOTSUP', 'EACCES', 'EPERM', 'EISDIR']);
 
 export async function syncDirectory(directory: string): Promise<void> {
+  if (isDisposable(directory)) return;
   try {
     const handle = await open(directory, 'r');
     await handle.sync().finally(() => handle.close());
@@ -61,7 +63,7 @@ export async function replaceFile(
     try {
       if (mode !== undefined) await handle.chmod(mode);
       await (typeof content === 'function' ? content(handle) : handle.writeFile(content));
-      await handle.sync();
+      if (!isDisposable(file)) await handle.sync();
     } finally {
       await handle.close();
     }

@@ -200,6 +200,7 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
   const pool = new StorePool(isShared ? userStoresDirectory(env) : cache.pathOf(cacheParts.stores));
   const { store, unlock } = await pool.borrow(storeKind(programs, pids[0]), events.onStoreWanted);
   try {
+    const syncedMs = store.isSynced ? Date.now() : 0;
     const markSynced = await store.open();
     const daemons = await startDaemons(setup, { ...setup, programs, store, pids, files });
     const engine: BuildEngine = {
@@ -214,7 +215,7 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
       async stop() {
         await daemons.stop();
         await unlock();
-        const syncing = new Toolbox(stateDirectory).sync(store.directory).then(markSynced);
+        const syncing = new Toolbox(stateDirectory).sync(store.directory, syncedMs).then(markSynced);
         await syncing.catch((err: unknown) => logger.warn({ cause: errorMessage(err) }, 'cannot sync the cache'));
       },
     };

@@ -50,6 +50,11 @@ export class EngineStore {
     return `${stats?.ino}-${stats?.ctimeNs}`;
   }
 
+  /** Whether the last engine has written all of its files to the disk. */
+  get isSynced(): boolean {
+    return !listDirectory(this.directory).some((name) => name.startsWith(unsyncedPrefix));
+  }
+
   /** Prepares the store for an engine. Call the result when that has ended, and the file system was synced since. */
   async open(bootId: string = currentBootId()): Promise<() => Promise<void>> {
     const markers = listDirectory(this.directory).filter((name) => name.startsWith(unsyncedPrefix));

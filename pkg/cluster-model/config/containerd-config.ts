@@ -9,6 +9,8 @@ export interface ContainerdConfigOptions {
   readonly ociRuntime?: string;
   /** For a node that cannot create cgroups. containerd 2 ignores this, and leaves it to the OCI runtime. */
   readonly disableCgroups?: boolean;
+  /** For a node that need not survive a power cut. Neither a pull nor a container's exit syncs the file system. */
+  readonly isVolatile?: boolean;
 }
 
 /**
@@ -39,6 +41,8 @@ export function containerdConfig(options: ContainerdConfigOptions): string {
       [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}.options]
         SystemdCgroup = false
         BinaryName = "${options.ociRuntime ?? 'runc'}"`;
+  const isVolatile = options.isVolatile === true;
+  const volatileMounts = '[plugins."io.containerd.snapshotter.v1.overlayfs"]\n  mount_options = ["volatile"]\n';
   return `version = 2
 root = ${JSON.stringify(options.root ?? '/var/lib/containerd')}
 state = "${state}"
@@ -51,9 +55,9 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   address = "${state}/containerd.sock"
 [plugins."io.containerd.gc.v1.scheduler"]
   pause_threshold = 0.001
-[plugins."io.containerd.cri.v1.images"]
+${isVolatile ? volatileMounts : ''}[plugins."io.containerd.cri.v1.images"]
   use_local_image_pull = true
-  image_pull_with_sync_fs = true
+  image_pull_with_sync_fs = ${!isVolatile}
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "${pauseImage}"
   disable_tcp_service = true

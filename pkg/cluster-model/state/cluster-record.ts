@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { CompleteSpec } from '../settings/cluster-spec.ts';
 import type { ClusterRecord } from './formats.ts';
 import { sandboxFiles, sandboxOf, stateFiles } from './layout.ts';
+import { setDisposable } from '../../base/files/disposable-files.ts';
 
 export function hasRecord(stateDirectory: string): boolean {
   return existsSync(stateFiles.record.pathIn(stateDirectory));
@@ -16,7 +17,10 @@ export function hasCluster(stateDirectory: string): boolean {
 export async function writeRecord(stateDirectory: string, record: ClusterRecord): Promise<void> {
   const present = stateFiles.record.read(stateDirectory);
   if (present?.isComplete === true && present.spec.driver !== record.spec.driver) return;
+  // After a power cut, the record still says that a temporary cluster can be deleted.
+  setDisposable(stateDirectory, false);
   await stateFiles.record.write(stateDirectory, record);
+  setDisposable(stateDirectory, record.owner !== undefined);
 }
 
 /** Returns the settings that a cluster starts with now. */

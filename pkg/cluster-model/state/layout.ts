@@ -100,6 +100,8 @@ export const sandboxFiles = {
   dashboard: new StoredFile('dashboard.json', formats.dashboardFormat, { isPrivate: true }),
   /** Exists while the user wants a tunnel, and names its link. The tunnel's process exits when it is removed. */
   tunnel: new StoredFile('tunnel', textFormat),
+  /** When the last sync of the cluster's files began, in milliseconds. Older changes are on the disk. */
+  synced: new StoredFile('synced', textFormat),
 
   // These have the settings of the last boot. If the record has others, the next start reboots the nodes.
   hostPort: new StoredFile('host-port', formats.portFormat),
@@ -213,6 +215,8 @@ export type DirectoryName = keyof typeof ownedDirectories;
 export const sandboxOf = (stateDirectory: string): string => ownedDirectories.sandbox.path.pathIn(stateDirectory);
 export const binOf = (stateDirectory: string): string => ownedDirectories.bin.path.pathIn(stateDirectory);
 export const cacheOf = (stateDirectory: string): string => ownedDirectories.cache.path.pathIn(stateDirectory);
+export const ownedDirectoriesOf = (stateDirectory: string): readonly string[] =>
+  Object.values(ownedDirectories).map((directory) => directory.path.pathIn(stateDirectory));
 export const layoutOf = (stateDirectory: string): string => cacheFiles.layout.pathIn(cacheOf(stateDirectory));
 export const kubeconfigOf = (stateDirectory: string): string => stateFiles.kubeconfig.pathIn(stateDirectory);
 /** Returns the directory that has a node's disk. */

@@ -1,8 +1,9 @@
 import path from 'node:path';
+import { syncDirectory } from '../../base/files/replace-file.ts';
 import { withChanges } from '../../cluster-model/settings/cluster-spec.ts';
 import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
 import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
-import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import { ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
 import { listDirectory } from '../../host/proc.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { rejectHostLinks } from '../drivers/namespaces/host-links.ts';
@@ -33,6 +34,7 @@ export async function runMigrations(options: MigrationOptions, initial: ClusterR
   const { stateDirectory, signal } = options;
   const root = sandboxOf(stateDirectory);
   let record = initial;
+  let syncedMs = 0;
   // The oldest records are completed from files that the migrations change.
   await writeRecord(stateDirectory, record);
   for (const migration of migrations.slice(record.migration)) {
@@ -41,7 +43,10 @@ export async function runMigrations(options: MigrationOptions, initial: ClusterR
     await migration.migrate?.(context);
     await migrateDisks(sandboxFiles.nodes.pathIn(root), [migration]);
     // After a power cut, the record must not be ahead of the files.
-    await new Toolbox(stateDirectory).sync(root);
+    const beganMs = Date.now();
+    await new Toolbox(stateDirectory).sync(ownedDirectoriesOf(stateDirectory), syncedMs);
+    await syncDirectory(stateDirectory);
+    syncedMs = beganMs;
     const spec = withChanges(record.spec, migration.changedSettings?.(context) ?? {});
     record = { ...record, spec, migration: record.migration + 1 };
     await writeRecord(stateDirectory, record);

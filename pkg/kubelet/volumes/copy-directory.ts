@@ -31,7 +31,11 @@ export async function copyDirectory(source: string, target: string, signal: Abor
   await removeTree(part);
   try {
     await copyTree(source, part, { signal });
-    await promisify(execFile)('sync', ['--file-system', part], { signal });
+    await promisify(execFile)(
+      'find',
+      [part, '(', '-type', 'd', '-o', '-type', 'f', ')', '-exec', 'sync', '--', '{}', '+'],
+      { signal },
+    );
     await rename(part, target);
   } catch (err) {
     await removeTree(part);

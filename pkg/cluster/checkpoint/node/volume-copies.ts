@@ -7,11 +7,12 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { removeTree } from '../../../base/files/file-tree.ts';
-import { replaceFile } from '../../../base/files/replace-file.ts';
+import { replaceFile, syncDirectory } from '../../../base/files/replace-file.ts';
 import { imageIdsFile } from '../../../kubelet/contracts/checkpoint-images.ts';
 import { exists } from '../../../kubelet/contracts/directory-entries.ts';
 import { inParallel } from '../../../host/in-parallel.ts';
 import { mustRun } from '../../../host/run-command.ts';
+import { syncTreesCommand } from '../../../host/sync-trees.ts';
 import { cannotRollBack } from '../contracts.ts';
 import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
 import { overlaps, type OwnVolumes } from './own-volumes.ts';
@@ -63,7 +64,10 @@ export class VolumeCopies {
   }
 
   async sync(volumesId: string): Promise<void> {
-    if ((await this.#open(volumesId)).size > 0) await mustRun('sync', ['--file-system', this.#root]);
+    if ((await this.#open(volumesId)).size === 0) return;
+    const [shell, ...args] = syncTreesCommand([path.join(this.#root, volumesId)]);
+    await mustRun(shell, args);
+    await syncDirectory(this.#root);
   }
 
   async removeExcept(volumesIds: readonly string[]): Promise<void> {

@@ -55,6 +55,7 @@ import { Toolbox } from '../../../host/toolbox.ts';
 import { isInUserNamespace, isRoot } from '../../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 import { mountsOfNode, isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { isDisposable } from '../../../base/files/disposable-files.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../../cluster-model/state/layout.ts';
 import { bootFiles, diskDirectories } from '../../../cluster-model/state/node-disk.ts';
@@ -227,7 +228,14 @@ async function writeBootFiles(
 ): Promise<void> {
   const directory = nodeDirectory(paths.root, name);
   const cache = cacheOf(path.dirname(paths.root));
-  const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
+  const disk = {
+    name,
+    directory,
+    rootfs: currentRootfs(cache),
+    cgroups,
+    inUserNamespace: isInUserNamespace(sandbox),
+    isVolatile: isDisposable(directory),
+  };
   const mounts = mountsOfNode(savedMounts(paths.root), name);
   requireMountSources({ mounts });
   const shared = [

@@ -74,10 +74,13 @@ export interface NodeDisk {
   readonly rootfs: string;
   readonly cgroups: CgroupLayout;
   readonly inUserNamespace: boolean;
+  /** Skips all syncs. Unmounting any other overlay syncs the whole file system below it. */
+  readonly isVolatile?: boolean;
 }
 
 /** Returns the mounts that assemble a node's file system at `newRoot`. */
-export function nodeMounts({ name, directory, rootfs, cgroups, inUserNamespace }: NodeDisk): readonly Mount[] {
+export function nodeMounts(disk: NodeDisk): readonly Mount[] {
+  const { name, directory, rootfs, cgroups, inUserNamespace, isVolatile = false } = disk;
   const overlay = ({ target, lower, upper, work }: DiskOverlay): Mount => {
     const options = [
       `lowerdir=${rootfsMount}${lower}`,
@@ -85,6 +88,7 @@ export function nodeMounts({ name, directory, rootfs, cgroups, inUserNamespace }
       `workdir=${diskMount}/${work}`,
     ];
     if (inUserNamespace) options.push('userxattr');
+    if (isVolatile) options.push('volatile');
     if (target === '/') options.push('X-mount.mkdir');
     return ['overlay', target, 'overlay', options.join(',')];
   };

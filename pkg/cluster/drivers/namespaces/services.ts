@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { isDisposable } from '../../../base/files/disposable-files.ts';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { writeStateFile } from './boot.ts';
 import { containerdConfig } from '../../../cluster-model/config/containerd-config.ts';
@@ -55,13 +56,14 @@ export function canLowerOomScore(status: string): boolean {
   return ((BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(status)?.[1] ?? 0}`) >> capSysResource) & 1n) === 1n;
 }
 
-function runtimeConfig({ hasCgroups }: BootOptions): string {
+function runtimeConfig(disk: string, { hasCgroups }: BootOptions): string {
   // Capabilities in a user namespace do not count for this.
   const isInitialNamespace = !isInUserNamespace('self');
   return containerdConfig({
     restrictOomScoreAdjust: !(isInitialNamespace && canLowerOomScore(readFileSync('/proc/self/status', 'utf8'))),
     ociRuntime: isRoot() ? 'crun' : 'crun-rootless',
     disableCgroups: !hasCgroups,
+    isVolatile: isDisposable(disk),
   });
 }
 
@@ -70,7 +72,7 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   const { sharedAddress, runtime, criSocket } = options;
   await rejectHostLinks(disk);
   const shares = sharedAddress !== undefined && isControlPlane(node);
-  const containerdText = criSocket === undefined && runtimeConfig(options);
+  const containerdText = criSocket === undefined && runtimeConfig(disk, options);
   const settings: Readonly<Record<string, string | false>> = {
     'containerd/config.toml': containerdText,
     // systemctl compares the user's configuration with this copy.

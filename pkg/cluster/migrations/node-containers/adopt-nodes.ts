@@ -11,7 +11,7 @@ import { specOfRanges, withChanges } from '../../../cluster-model/settings/clust
 import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
 import { writeRecord } from '../../../cluster-model/state/cluster-record.ts';
 import { kubeadmRanges } from '../../../cluster-model/state/kubeadm-ranges.ts';
-import { nodeDirectory, sandboxFiles, sandboxOf } from '../../../cluster-model/state/layout.ts';
+import { nodeDirectory, ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../../../cluster-model/state/layout.ts';
 import { diskOverlays, pathOnDisk, plainDirectories } from '../../../cluster-model/state/node-disk.ts';
 import type { Installation } from '../../../host/package-directory.ts';
 import { makePrivate } from '../../../host/private-state.ts';
@@ -102,7 +102,7 @@ export async function adoptNodes(stateDirectory: string, conversion: Conversion,
     await sandboxFiles.nodeList.write(root, nodes);
     await writeRecord(stateDirectory, { version: 3, ...ownRelease, spec, isComplete: true, needsUpgrade: true });
     await removePath(copies);
-    await new Toolbox(stateDirectory).sync(root);
+    await new Toolbox(stateDirectory).sync(ownedDirectoriesOf(stateDirectory));
     await replaceFile(copiedIds, `${containerIds.join('\n')}\n`);
   });
 }

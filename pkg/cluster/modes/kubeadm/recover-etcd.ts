@@ -10,6 +10,7 @@ import { finishAll } from '../../../host/in-parallel.ts';
 import { poll } from '../../../host/poll.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { controlPlaneContainers } from './renew-certificates.ts';
+import { syncTreesCommand } from '../../../host/sync-trees.ts';
 
 const manifestFile = '/etc/kubernetes/manifests/etcd.yaml';
 const workDirectory = '/var/lib/etcd-recovery';
@@ -131,7 +132,7 @@ async function copyMemberFiles(from: NodeDirectory, to: NodeDirectory, name: str
   await runOnTarget(['mkdir', '-p', target]);
   const input = Readable.from(readInParts(from.node, archive), { objectMode: false });
   await runOnTarget(['tar', '-xzf', '-', '-C', target], { input });
-  await runOnTarget(['sync', '-f', target]);
+  await runOnTarget(syncTreesCommand([to.directory]));
 }
 
 /** The output of a command on a node is text, and is held in memory. */
