@@ -14,6 +14,8 @@ import { outputFormat } from './inspection.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
 import { automaticDrivers, bestDriver, checkDriverAndLimits, driverTitle } from '../../pkg/cluster/drivers/drivers.ts';
+import { treeStore } from '../../pkg/cluster-model/state/layout.ts';
+import { pruneSharedTrees } from '../../pkg/rootfs/shared-cache.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
@@ -68,9 +70,10 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
   if (stores.inUse > 0) session.print('Kept the build cache that a running build uses.');
   else if (stores.removed > 0) session.print('Removed the build cache that your clusters share.');
   const cache = cacheDirectory(process.env);
-  const removed = await host.progress.phase('cache emptied', () =>
-    pruneCache(cache, host.bundle, line.boolean('all') === true),
-  );
+  const removed = await host.progress.phase('cache emptied', async () => {
+    const names = await pruneCache(cache, host.bundle, line.boolean('all') === true);
+    return (await pruneSharedTrees()) ? [...names, treeStore.name] : names;
+  });
   session.print(
     removed.length === 0 ? `Nothing to remove in ${cache}.` : `Removed from ${cache}: ${removed.join(', ')}`,
   );

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Usage: layers.sh link|copy|store-built-in|merge ARGUMENT...
+# Usage: layers.sh link|copy|copy-built-in|store-built-in|unpack|merge ARGUMENT...
 #
 # Moves, links and copies unpacked layers. SOURCE, TARGET and SNAPSHOT are directories of containerd's snapshots. STORE
 # has the shared layers, and nodes mount it at STORE_ON_NODE. pkg/images/shared-layers/layer-commands.ts
@@ -66,28 +66,45 @@ copy_layer() {
   sync_layers "$source" "$@"
 }
 
-# store_copy SNAPSHOT: in a built-in image, each file has one name and the time 0. The cache keeps neither, because it
-# links equal files.
-store_copy() {
+# separate_files SNAPSHOT: in a built-in image, each file has one name and the time 0. The cache keeps neither, because
+# it links equal files.
+separate_files() {
   mv "$1/fs" "$1/linked"
   cp --archive --no-preserve=links -T "$1/linked" "$1/fs"
   rm -r "$1/linked"
   find "$1/fs" -exec touch --no-dereference --date=@0 -- {} +
-  sync_layers "$1"
-  move_to_store "$1"
+}
+
+# copy_built_in_layers SNAPSHOT...
+copy_built_in_layers() {
+  pids=
+  for snapshot; do
+    separate_files "$snapshot" &
+    pids="$pids $!"
+  done
+  for pid in $pids; do wait "$pid"; done
 }
 
 # store_built_in_layers STORE STORE_ON_NODE SNAPSHOT...
 store_built_in_layers() {
   store=$1 store_on_node=$2
   shift 2
-  pids=
-  for snapshot; do
-    store_copy "$snapshot" &
-    pids="$pids $!"
-  done
-  for pid in $pids; do wait "$pid"; done
+  copy_built_in_layers "$@"
+  sync_layers "$@"
+  for snapshot; do move_to_store "$snapshot"; done
   [ -n "${DISPOSABLE:-}" ] || sync "$store" "${1%/*}"
+}
+
+# unpack_layer SNAPSHOT BLOB: a built-in layer deletes no file of another, so tar gives the same result as containerd.
+unpack_layer() {
+  fresh=${1%/*/*}/unpacked-layer
+  rm -rf "$fresh"
+  mkdir -m 700 "$fresh"
+  mkdir -m 755 "$fresh/fs"
+  tar --extract --preserve-permissions --numeric-owner --file="$2" --directory="$fresh/fs"
+  sync_layers "$fresh"
+  mv --exchange -T "$fresh" "$1"
+  rm "$fresh"
 }
 
 # merge_layers STORE STORE_ON_NODE move|copy SNAPSHOT...
@@ -111,6 +128,8 @@ shift
 case $operation in
   link) link_layer "$@" ;;
   copy) copy_layer "$@" ;;
+  copy-built-in) copy_built_in_layers "$@" ;;
+  unpack) unpack_layer "$@" ;;
   store-built-in) store_built_in_layers "$@" ;;
   merge) merge_layers "$@" ;;
   *) echo "unknown operation: $operation" >&2; exit 2 ;;

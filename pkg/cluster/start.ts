@@ -147,6 +147,16 @@ async function runSteps(run: PlanRun): Promise<StartedCluster> {
   }
 }
 
+/** A start trusts the build of the nodes that the user's clusters share. Only a failure makes it look for damage. */
+function runStepsOnIntactBuild(run: PlanRun): Promise<StartedCluster> {
+  const { backend, host } = run;
+  return runSteps(run).catch(async (err: unknown) => {
+    if (host.signal?.aborted === true || (await backend.hasDamagedBuild?.()) !== true) throw err;
+    warn(host, ["the nodes' software in the cache is damaged, so it is built again"]);
+    return runSteps(run);
+  });
+}
+
 /**
  * Runs the steps in order. A step that can take long watches the signal too, and has ended before the cleanup begins.
  * There is one cleanup rule: after a failure or an interruption, `remove` deletes the cluster if the plan says so.
@@ -156,7 +166,7 @@ export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promis
   const { signal, print } = run.host;
   try {
     // The disk is no longer full after the cleanup.
-    return await reportFullDisk(stateDirectory, runSteps(run));
+    return await reportFullDisk(stateDirectory, runStepsOnIntactBuild(run));
   } catch (err) {
     // Ctrl+C also reaches child processes, whose failure is then not the cause.
     const cause: unknown = signal?.aborted === true ? signal.reason : err;

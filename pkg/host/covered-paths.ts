@@ -3,7 +3,7 @@ import { existsSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../base/errors.ts';
 import { isAtOrBelow } from '../cluster-model/config/cluster-settings.ts';
-import { ownedDirectoriesOf } from '../cluster-model/state/layout.ts';
+import { cacheFiles, cacheOf, ownedDirectoriesOf } from '../cluster-model/state/layout.ts';
 
 /** Returns the path of an existing file, and what that becomes after each symbolic link on the way. */
 function spellingsOf(file: string): readonly string[] {
@@ -24,7 +24,7 @@ export function coveredPaths(cover: string, files: readonly string[]): readonly 
   return covered.filter((file) => !covered.some((above) => above !== file && isAtOrBelow(file, above)));
 }
 
-/** A user can replace each of a cluster's directories with a link to another disk. */
+/** A user can replace each of a cluster's directories with a link to another disk. The tree store is outside of them. */
 export function clusterDirectories(stateDirectory: string): readonly string[] {
-  return [stateDirectory, ...ownedDirectoriesOf(stateDirectory)];
+  return [stateDirectory, ...ownedDirectoriesOf(stateDirectory), cacheFiles.treeStore.pathIn(cacheOf(stateDirectory))];
 }

@@ -214,8 +214,8 @@ export async function removeKubeconfig(stateDirectory: string, server?: string):
 
 /**
  * Empties the user's cache, and returns the names of the removed entries. Clusters keep hard links to the files that
- * they need. A read-only installation unpacks itself into the cache; the one with `bundle` is kept unless
- * `withInstallation` is set.
+ * they need, and the tree store stays. A read-only installation unpacks itself into the cache; the one with `bundle` is
+ * kept unless `withInstallation` is set.
  */
 export async function pruneCache(cache: string, bundle: string, withInstallation: boolean): Promise<readonly string[]> {
   if (!existsSync(cache)) return [];

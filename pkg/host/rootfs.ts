@@ -38,7 +38,8 @@ export function hasRootfs(cache: string, id: string): Promise<boolean> {
 
 /** Whether the current root filesystem exists, and is not known to be damaged. */
 export async function hasUsableRootfs(cache: string): Promise<boolean> {
-  const state = await checkContents(currentRootfs(cache));
+  const name = await readlink(currentRootfs(cache)).catch(() => cacheFiles.rootfs.name);
+  const state = await checkContents(path.resolve(cache, name));
   const [loader] = withOwnLibraries(currentRootfs(cache), '');
   return state === 'unknown' ? hasContent(loader) : state === 'intact';
 }

@@ -32,7 +32,8 @@ async function writeBuild(directory: string, release: string, images: readonly s
   await new OciLayout(layout).removeDamagedRefs();
 }
 
-const adopt = (release: string): Promise<void> => adoptSharedBuild(cache, writeBundle(path.dirname(cache), release));
+const adopt = (release: string): Promise<void> =>
+  adoptSharedBuild(cache, writeBundle(path.dirname(cache), release), 'references');
 
 beforeEach(async () => {
   const directory = temporaryDirectory('adopt-build-');

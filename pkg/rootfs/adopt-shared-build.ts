@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { listDirectory, readValue } from '../host/proc.ts';
-import { hasUsableRootfs } from '../host/rootfs.ts';
+import { removePath } from '../host/removal.ts';
+import { currentRootfs, hasUsableRootfs } from '../host/rootfs.ts';
 import { isComponentImage } from '../images/store/built-in-images.ts';
 import { imageName, loadedAnnotation } from '../images/oci/layout-index.ts';
 import { OciLayout } from '../images/oci/oci-layout.ts';
 import { cacheFiles } from '../cluster-model/state/layout.ts';
-import { hasBuildFor, hasSharedBuild, takeSharedCache } from './shared-cache.ts';
+import { hasBuildFor, hasSharedBuild, takeSharedCache, type Sharing } from './shared-cache.ts';
 
 const remove = (entry: string): Promise<void> => rm(entry, { recursive: true, force: true });
 const matchingNames = (directory: string, pattern: RegExp): readonly string[] =>
@@ -34,6 +35,14 @@ async function adoptPackages(source: string, target: string): Promise<void> {
   await moveMissing(source, target, /./);
 }
 
+/** Takes the references from which new nodes are seeded. */
+async function adoptUnpackedImages(source: string, target: string): Promise<void> {
+  await removePath(cacheFiles.containerd.pathIn(target));
+  for (const entry of [cacheFiles.treeStore, cacheFiles.sharedTemplate, cacheFiles.containerd]) {
+    await rename(entry.pathIn(source), entry.pathIn(target));
+  }
+}
+
 /** The images that the user has loaded stay. */
 async function adoptImages(source: OciLayout, target: OciLayout): Promise<void> {
   await target.withLock(async () => {
@@ -53,17 +62,19 @@ async function adoptImages(source: OciLayout, target: OciLayout): Promise<void> 
  * Does nothing unless only the user's cache has a build of this bundle. The builders then check each entry, as they do
  * for a new cluster. The cluster's root filesystem stays, because its nodes may be running on it.
  */
-export async function adoptSharedBuild(cache: string, bundle: string): Promise<void> {
-  if (!existsSync(cache) || (await hasBuildFor(cache, bundle)) || !(await hasSharedBuild(bundle))) return;
+export async function adoptSharedBuild(cache: string, bundle: string, sharing: Sharing): Promise<void> {
+  const hasOwnBuild = existsSync(currentRootfs(cache)) && (await hasBuildFor(cache, bundle));
+  if (!existsSync(cache) || hasOwnBuild || !(await hasSharedBuild(bundle))) return;
   // Another process can replace the user's cache at any time.
   const copy = path.join(cache, '.build-shared');
   await remove(copy);
   try {
-    await takeSharedCache(copy, bundle);
+    await takeSharedCache(copy, bundle, sharing);
     const layout = new OciLayout(cacheFiles.layout.pathIn(copy));
     const isIntact = (await hasUsableRootfs(copy)) && (await layout.removeDamagedRefs());
     if (!isIntact) return;
 
+    if (cacheFiles.treeStore.existsIn(copy)) await adoptUnpackedImages(copy, cache);
     await moveMissing(copy, cache, /^(rootfs|busybox)-/);
     await adoptPackages(cacheFiles.debs.pathIn(copy), cacheFiles.debs.pathIn(cache));
     // These describe the images, so they are absent while the images change.

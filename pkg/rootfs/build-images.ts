@@ -11,6 +11,7 @@ import { userCacheWarning } from '../host/user-cache.ts';
 import { OciLayout } from '../images/oci/oci-layout.ts';
 import type { Progress } from '../cluster-model/contracts/progress.ts';
 import { adoptSharedBuild } from './adopt-shared-build.ts';
+import { dropLostReferences } from './build-references.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { commandFiles, provideNodeCommands } from './bundle-files.ts';
 import { provideBusybox } from './busybox.ts';
@@ -65,7 +66,7 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
   for (const name of await readdir(cache))
     if (/^(state|package\.inputs|\.build-\w+)$/.test(name) || (!isIntact && name.endsWith('.inputs')))
       await rm(path.join(cache, name), { recursive: true });
-  // Each has steps that use only one CPU. The disk writes the root filesystem meanwhile, which shortens later syncs.
+  // Each has steps that use only one CPU. The disk writes the root filesystem meanwhile.
   const compiling = provideBusybox(cache, deployDirectory, progress);
   await finishAll([compiling, provideNodeCommands(cache, bundle), toolboxFor(cache).sync(cache)]);
   const busybox = await compiling;
@@ -97,7 +98,12 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   await mkdir(stateDirectory, { recursive: true });
   const cacheWarning = userCacheWarning(process.env);
   if (cacheWarning !== undefined) progress.note(advice`Warning: ${cacheWarning.detail}; ${cacheWarning.fix ?? ''}`);
-  await takeSharedCache(cache, bundle);
+  // A clone has all files itself, because its tests copy them. It also keeps its packages, because a change to the
+  // sources can require another root filesystem.
+  const isSelfContained = keepsPackages || path.basename(stateDirectory) === defaultStateDirectory;
+  const sharing = isSelfContained ? 'files' : 'references';
+  await dropLostReferences(cache);
+  await takeSharedCache(cache, bundle, sharing);
   // Checked before anything is downloaded.
   if (!existsSync(currentRootfs(cache))) await requireBuildHost(stateDirectory);
   await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
@@ -106,7 +112,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
     await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache, bundle));
     return layout;
   }
-  await adoptSharedBuild(cache, bundle);
+  await adoptSharedBuild(cache, bundle, sharing);
   const downgrades = new Set<string>();
   const sources = { ...packageSources(process.env, build), onWarning: (text: string) => void downgrades.add(text) };
   const earlierRootfs = await readlink(currentRootfs(cache)).catch(() => undefined);
@@ -120,9 +126,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   build.signal?.throwIfAborted();
   await progress.phase('images', (detail) => reportFullDisk(cache, updateImages(path.resolve(cache), build, detail)));
   for (const warning of buildFallbacks(cache, deployDirectory)) progress.note(`Warning: ${warning}`);
-  // A clone keeps its packages, because a change to the sources can require another root filesystem.
-  const isClone = path.basename(stateDirectory) === defaultStateDirectory;
-  if (!keepsPackages && !isClone && earlierRootfs !== (await readlink(currentRootfs(cache))))
+  if (!isSelfContained && earlierRootfs !== (await readlink(currentRootfs(cache))))
     await discardBuildPackages(cache, sources);
   return layout;
 }

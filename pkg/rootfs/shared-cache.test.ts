@@ -35,7 +35,7 @@ test('a new cluster gets a whole build while another cluster replaces it', async
   mkdirSync(path.join(directory, 'small/commands-2'), { recursive: true });
   await keepSharedCache(path.join(directory, 'large'));
   await Promise.all([
-    takeSharedCache(path.join(directory, 'taken'), ''),
+    takeSharedCache(path.join(directory, 'taken'), '', 'references'),
     keepSharedCache(path.join(directory, 'small')),
   ]);
   expect(readdirSync(path.join(directory, 'taken'))).toEqual(['commands-1', 'debs']);
@@ -61,7 +61,7 @@ describe('with several releases', () => {
   test('a new cluster gets the build of its own, and leaves the latest build in its place', async () => {
     await build('a', 'b');
     const cache = path.join(home, 'cluster');
-    await takeSharedCache(cache, bundle('a'));
+    await takeSharedCache(cache, bundle('a'), 'references');
     expect(await hasBuildFor(cache, bundle('a'))).toBe(true);
     await keepSharedCache(cache);
     expect(await hasBuildFor(path.join(home, 'coxswain/images'), bundle('b'))).toBe(true);
@@ -69,7 +69,7 @@ describe('with several releases', () => {
 
   test('the least recently used one is dropped', async () => {
     await build('a', 'b', 'c', 'd');
-    await takeSharedCache(path.join(home, 'cluster'), bundle('a'));
+    await takeSharedCache(path.join(home, 'cluster'), bundle('a'), 'references');
     await build('e');
     expect(readdirSync(path.join(home, 'coxswain/releases'))).toEqual(['a', 'c', 'd', 'e']);
     expect(await hasSharedBuild(bundle('a'))).toBe(true);

@@ -1,61 +1,47 @@
 /**
- * Shares built nodes and programs between a user's clusters. `images` has the latest nodes, and is what CI
- * caches. `releases` has hard links to the nodes of the most recently used releases.
+ * Shares built nodes and programs between a user's clusters. `images` has all files of the latest nodes, and is what CI
+ * caches. `releases` has the nodes of the most recently used releases, whose large trees are references to `trees`.
  */
-import { accessSync, chmodSync, constants, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
-import { copyFile, mkdir, readdir, readlink, rename, rm, stat, symlink, utimes } from 'node:fs/promises';
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import path from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { attempt, errorCode } from '../base/errors.ts';
+import { temporaryName } from '../base/files/replace-file.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
+import { linkTree, tryLink } from '../host/link-tree.ts';
 import { isRunning, listDirectory } from '../host/proc.ts';
-import { removePath } from '../host/removal.ts';
+import { removeEmpty, removePath } from '../host/removal.ts';
 import { buildEntries, hasUsableRootfs, currentRootfs } from '../host/rootfs.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { removeUnusedTrees, verifyTreesIfDue } from '../host/tree-store.ts';
 import { isTrustedCache } from '../host/user-cache.ts';
+import { hasSharedTemplate, prepareSharedTemplate } from '../images/node-images/shared-template.ts';
+import { lostReferences, storeBuild, treeNames } from './build-references.ts';
 import { bundleRelease } from './bundle-files.ts';
 import { DownloadStore } from './download-store.ts';
-import { cacheFiles, targetOfTemporary, userCacheFiles } from '../cluster-model/state/layout.ts';
+import { cacheFiles, targetOfTemporary, treeStore, userCacheFiles } from '../cluster-model/state/layout.ts';
 import { fingerprint } from './fingerprint.ts';
+import { linkReferringBuild, linkWholeBuild } from './link-build.ts';
 import { withClusterLock, type LockOptions } from '../cluster-model/state/cluster-lock.ts';
-import { contentsFile, isIntact } from '../cluster-model/state/tree-contents.ts';
+import { isIntact } from '../cluster-model/state/tree-contents.ts';
+import { contentsFile } from '../cluster-model/state/tree-reference.ts';
 
+/** Whether a cluster's cache gets a hard link to each file of a shared build, or references to its large trees. */
+export type Sharing = 'files' | 'references';
+
+const sharedTrees = (): string => path.resolve(treeStore.pathIn(cacheDirectory(process.env)));
 const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
 const sharedReleases = (): string => userCacheFiles.releases.pathIn(cacheDirectory(process.env));
 const releaseDirectory = (release: string): string => path.join(sharedReleases(), release.replace(/\W/g, '_'));
 
 const releasesMax = 4;
 
-/**
- * Copies a tree as hard links, or as files where it crosses file systems. Both sides replace files and never write.
- * A link takes microseconds, and ten times as long through the thread pool, so this yields only between directories.
- */
-async function linkTree(from: string, to: string, includes = (_name: string): boolean => true): Promise<void> {
-  const { mode } = statSync(from);
-  // An overlay leaves an empty work directory that only root can read, and creates it again when it is missing.
-  if ((mode & 0o777) === 0) return;
-  await setImmediate();
-  mkdirSync(to);
-  for (const entry of readdirSync(from, { withFileTypes: true }).filter(({ name }) => includes(name))) {
-    const [source, target] = [`${from}/${entry.name}`, `${to}/${entry.name}`];
-    if (entry.isDirectory()) await linkTree(source, target);
-    else if (!tryLink(source, target))
-      await (entry.isSymbolicLink() ? symlink(await readlink(source), target) : copyFile(source, target));
-  }
-  chmodSync(to, mode);
-}
-
-function tryLink(source: string, target: string): boolean {
-  const link = (): boolean => {
-    linkSync(source, target);
-    return true;
-  };
-  return attempt(link, 'EXDEV', 'EMLINK') ?? false;
-}
-
-const nodeBuildEntries = (cache: string): Promise<readonly string[]> => buildEntries(cache, 'all');
-
 /** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */
-async function replaceWithLinks(from: string, to: string, listEntries = nodeBuildEntries): Promise<void> {
+async function replaceWithLinks(
+  from: string,
+  to: string,
+  copy: (from: string, to: string) => Promise<void>,
+): Promise<void> {
   const [fresh, previous] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
   try {
     await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
@@ -65,8 +51,7 @@ async function replaceWithLinks(from: string, to: string, listEntries = nodeBuil
       if (pid === process.pid || (pid > 0 && !isRunning(pid))) await removePath(path.join(path.dirname(to), name));
     }
     const { ino } = await stat(from);
-    const built = await listEntries(from);
-    await linkTree(from, fresh, (name) => built.includes(name));
+    await copy(from, fresh);
     // Another process may have replaced the source meanwhile.
     if ((await stat(from)).ino !== ino) return;
     if (existsSync(to)) await rename(to, previous);
@@ -113,11 +98,18 @@ export async function hasBuildFor(cache: string, bundle: string): Promise<boolea
   return release !== undefined && release === (await bundleRelease(bundle));
 }
 
+/** Whether a cache has the whole build of a release, as references. */
+async function hasStoredBuild(cache: string, release: string): Promise<boolean> {
+  return hasSharedTemplate(cache) && lostReferences(cache).length === 0 && (await builtRelease(cache)) === release;
+}
+
 /** Returns the shared build of a release, or else the latest one, much of which another release can reuse. */
 async function closestBuild(release: string | undefined): Promise<string> {
   const latest = sharedImages();
-  if (release === undefined || (await builtRelease(latest)) === release) return latest;
+  if (release === undefined) return latest;
   const directory = releaseDirectory(release);
+  if (await hasStoredBuild(directory, release)) return directory;
+  if ((await builtRelease(latest)) === release || lostReferences(directory).length > 0) return latest;
   return (await builtRelease(directory)) === release ? directory : latest;
 }
 
@@ -126,11 +118,16 @@ export async function hasSharedBuild(bundle: string): Promise<boolean> {
 }
 
 /** Seeds a new cluster's cache with this user's build for a bundle. Each builder then checks its own entries. */
-export async function takeSharedCache(cache: string, bundle: string): Promise<void> {
+export async function takeSharedCache(cache: string, bundle: string, sharing: Sharing): Promise<void> {
   const userCache = cacheDirectory(process.env);
   if (existsSync(cache) || !existsSync(userCache) || !isTrustedCache(userCache)) return;
   const release = await bundleRelease(bundle);
-  await withCacheLock(async () => replaceWithLinks(await closestBuild(release), cache), { isShared: true });
+  const copy = sharing === 'files' ? linkWholeBuild : linkReferringBuild;
+  const take = async (): Promise<void> => {
+    await verifyTreesIfDue(sharedTrees());
+    await replaceWithLinks(await closestBuild(release), cache, copy);
+  };
+  await withCacheLock(take, { isShared: true });
   if (release !== undefined) await markUsed(releaseDirectory(release));
   if (!existsSync(cache)) return;
   // Marks the directory as the cluster's, whatever the shared cache has lost.
@@ -141,7 +138,7 @@ export async function takeSharedCache(cache: string, bundle: string): Promise<vo
 /** Identifies the build outputs of a cache. An output that was built again has a new list of contents. */
 async function buildVersion(cache: string): Promise<string> {
   const names = await buildEntries(cache, 'all').catch(() => []);
-  const trees = names.filter((name) => /^(rootfs|commands)-|^containerd$/.test(name)).sort();
+  const trees = names.filter((name) => treeNames.test(name)).sort();
   const index = path.join(cacheFiles.layout.pathIn(cache), 'index.json');
   return [...trees, fingerprint([index, ...trees.map((name) => contentsFile.pathIn(path.join(cache, name)))])].join();
 }
@@ -163,27 +160,83 @@ async function dropLeastUsed(directory: string): Promise<void> {
   }
 }
 
-/** The caller holds the lock. */
-async function keepLatestRelease(): Promise<void> {
-  const release = await builtRelease(sharedImages());
-  if (release === undefined) return;
-  await replaceWithLinks(sharedImages(), releaseDirectory(release));
-  await markUsed(releaseDirectory(release));
-  await dropLeastUsed(sharedReleases());
+/** Whether a cache has unpacked images, and can have hard links in the user's cache. */
+function canStoreTrees(cache: string): boolean {
+  const stamp = path.join(cacheFiles.containerd.pathIn(cache), 'digest');
+  const probe = temporaryName(sharedTrees());
+  const tryProbe = (): boolean => {
+    mkdirSync(path.dirname(probe), { recursive: true, mode: 0o700 });
+    const isLinked = tryLink(stamp, probe);
+    rmSync(probe, { force: true });
+    return isLinked;
+  };
+  return attempt(tryProbe) ?? false;
+}
+
+/** Replaces the shared builds with that of `cache`. `copyRelease` creates the directory of its release. */
+async function publishBuild(cache: string, copyRelease: (from: string, to: string) => Promise<void>): Promise<void> {
+  const release = await builtRelease(cache);
+  if (!(await isShared(cache)) || !existsSync(sharedImages()))
+    await replaceWithLinks(cache, sharedImages(), linkWholeBuild);
+  if (release !== undefined) {
+    await replaceWithLinks(cache, releaseDirectory(release), copyRelease);
+    await markUsed(releaseDirectory(release));
+    await dropLeastUsed(sharedReleases());
+  }
+  await removeUnusedTrees(sharedTrees()).catch(() => undefined);
+}
+
+/** Whether the user's cache has the same build. */
+async function isShared(cache: string): Promise<boolean> {
+  return (await buildVersion(cache)) === (await buildVersion(await closestBuild(await builtRelease(cache))));
 }
 
 /** Stores a cluster's build outputs for this user's later clusters. */
 export async function keepSharedCache(cache: string): Promise<void> {
-  const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
-  if (!isTrustedCache(path.dirname(shared))) return;
+  if (!isTrustedCache(cacheDirectory(process.env))) return;
   const release = await builtRelease(cache);
-  const isUnchanged = (await buildVersion(cache)) === (await buildVersion(await closestBuild(release)));
-  if (!isUnchanged || !existsSync(shared)) {
-    await withCacheLock(() => replaceWithLinks(cache, shared).then(keepLatestRelease), { isShared: false });
-  } else if (release !== undefined && !existsSync(releaseDirectory(release))) {
-    await withCacheLock(keepLatestRelease, { isShared: false });
+  const isKept = async (needsTrees: boolean): Promise<boolean> => {
+    if (!existsSync(sharedImages()) || !(await isShared(cache))) return false;
+    if (release === undefined) return true;
+    return needsTrees ? hasStoredBuild(releaseDirectory(release), release) : existsSync(releaseDirectory(release));
+  };
+  if (await isKept(true)) return;
+
+  const beganMs = Date.now();
+  const work = path.join(cache, '.build-template');
+  try {
+    await removePath(work);
+    // This takes a second, so other clusters do not wait for it.
+    const canStore = release !== undefined && canStoreTrees(cache);
+    const template = canStore ? await prepareSharedTemplate(cache, work).catch(() => undefined) : undefined;
+    const copyRelease = (from: string, to: string): Promise<void> =>
+      template === undefined ? linkWholeBuild(from, to) : storeBuild(from, template, sharedTrees(), to);
+    const publish = async (): Promise<void> => {
+      if (!(await isKept(template !== undefined))) await publishBuild(cache, copyRelease);
+    };
+    await withCacheLock(publish, { isShared: false });
+  } finally {
+    await removePath(work);
   }
+  // Sharing only saves time, and what a power cut damages is found after the reboot.
+  await toolboxFor(cache)
+    .sync([sharedImages(), sharedReleases(), sharedTrees()], beganMs)
+    .catch(() => undefined);
+}
+
+/** Removes the trees that no cluster and no shared build refers to. Returns whether there were any. */
+export async function pruneSharedTrees(): Promise<boolean> {
+  const store = sharedTrees();
+  if (!existsSync(store)) return false;
+  let count = 0;
+  const prune = async (): Promise<void> => {
+    count = await removeUnusedTrees(store);
+    await removeEmpty(store);
+  };
+  await withCacheLock(prune, { isShared: false });
+  await removeEmpty(path.dirname(store));
+  return count > 0;
 }
 
 /**
@@ -200,10 +253,10 @@ export async function shareBuildPrograms(
   const versions = userCacheFiles.buildPrograms.pathIn(cache);
   const shared = path.join(versions, path.basename(target));
   const provide = async (): Promise<void> => {
-    await replaceWithLinks(shared, target, readdir);
+    await replaceWithLinks(shared, target, linkTree);
     if (!(await isIntact(target))) {
       await install();
-      await replaceWithLinks(target, shared, readdir);
+      await replaceWithLinks(target, shared, linkTree);
     }
     await markUsed(shared);
     await dropLeastUsed(versions);

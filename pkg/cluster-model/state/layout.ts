@@ -158,7 +158,14 @@ const portableBuilds = {
 /** The unpacked images, whose owners depend on the user's ID maps, and the file that marks the build as complete. */
 const unpackedBuilds = { containerd: new StoredPath('containerd'), state: new StoredPath('state') };
 
+/** Only a cache that refers to the user's tree store has these symbolic links. */
+const referenceOnlyBuilds = {
+  treeStore: new StoredPath('tree-store'),
+  sharedTemplate: new StoredPath('shared-template'),
+};
+
 export const cacheFiles = {
+  ...referenceOnlyBuilds,
   ...portableBuilds,
   ...unpackedBuilds,
   dockerPrograms: new StoredPath('node-docker'),
@@ -180,7 +187,8 @@ function namesOf(paths: Readonly<Record<string, StoredPath>>, ...others: readonl
 
 const generatedBuilds = ['commands-\\w+', '.+\\.inputs', 'busybox-.+'];
 export const portableBuildNames = namesOf(portableBuilds, ...generatedBuilds);
-export const unpackedBuildNames = namesOf(unpackedBuilds);
+export const unpackedBuildNames = namesOf({ ...unpackedBuilds, ...referenceOnlyBuilds });
+export const referenceOnlyNames = namesOf(referenceOnlyBuilds);
 
 export interface OwnedDirectory {
   readonly path: StoredPath;
@@ -232,6 +240,8 @@ export const userCacheFiles = {
 };
 /** Also in the user's cache. Engines may be running on these, so only builder/store removes them. */
 export const buildStores = new StoredPath('builds');
+/** Also in the user's cache. Clusters may be running on these, so only host/tree-store.ts removes them. */
+export const treeStore = new StoredPath('trees');
 /** A read-only installation unpacks itself into a directory that is named by its hash. */
 export const userCacheNames = namesOf(userCacheFiles, 'lock', 'clients', '(envtest-)?[0-9a-f]{12}');
 

@@ -5,11 +5,7 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { attempt } from '../../base/errors.ts';
-import { listFormat } from './formats.ts';
-import { StoredFile } from './stored-file.ts';
-
-/** Each line is a file's size, or a dash for other entries, and then its path. It is in the tree, so copies have it. */
-export const contentsFile = new StoredFile('.coxswain-contents', listFormat<string>());
+import { contentsFile, isLiveReference, referencedEntry } from './tree-reference.ts';
 
 /** Asynchronous calls would take ten times as long, so the loops yield only after this many entries. */
 const sliceEntries = 1000;
@@ -39,8 +35,9 @@ function hasEntry(tree: string, line: string): boolean {
   return stats !== undefined && line.slice(0, space) === (stats.isFile() ? String(stats.size) : '-');
 }
 
-/** Returns `unknown` for a tree without a list: it is missing or incomplete. */
+/** Returns `unknown` for a tree without a list: it is missing or incomplete. The tree store verifies its own trees. */
 export async function checkContents(tree: string): Promise<'intact' | 'damaged' | 'unknown'> {
+  if (referencedEntry(tree) !== undefined) return isLiveReference(tree) ? 'intact' : 'damaged';
   const lines = contentsFile.read(tree);
   if (lines === undefined) return 'unknown';
   for (const [index, line] of lines.entries()) {

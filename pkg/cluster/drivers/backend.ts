@@ -114,6 +114,8 @@ export interface ClusterBackend {
   bootNodes?(request: StartRequest): Promise<Bootstrap>;
   /** Resolves when the cluster is complete. `notReady` lists the workloads that did not recover. */
   finishStart(request: StartRequest, notReady?: readonly string[]): Promise<StartedCluster>;
+  /** Called after a failed start. If it returns true, the steps run again, and build the nodes' software again. */
+  hasDamagedBuild?(): Promise<boolean>;
   /** Ends the background work of a start, whatever its outcome. */
   close?(): Promise<void>;
   /** Lets the pods of a running cluster reach exactly the loopback ports of its settings. */

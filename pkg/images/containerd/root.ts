@@ -1,6 +1,7 @@
 import { lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { referencedLayerId } from '../../cluster-model/state/tree-reference.ts';
 import { sharedLayerId, snapshotsInRoot } from '../shared-layers/layer-store.ts';
 import type { ContainerdClient, TemporarySnapshot } from './client.ts';
 
@@ -11,6 +12,8 @@ export interface ContainerdRoot {
   readonly directory: string;
   /** The cluster's layer store, if containerd sees it. */
   readonly layerStore?: string | undefined;
+  /** The user's tree store, if containerd sees it. */
+  readonly treeStore?: string | undefined;
 }
 
 function symbolicLinkError(file: string): ClusterError {
@@ -40,6 +43,9 @@ export function layerLocation(root: ContainerdRoot, { mounts: [mount] }: Tempora
   if (number === undefined) throw new Error(`containerd returned an unexpected mount: ${JSON.stringify(mount)}`);
   const entry = path.join(pathBelowRoot(root, snapshotsInRoot), number);
   if (lstatSync(entry).isDirectory()) return { entry, directory: entry };
+  const treeId = referencedLayerId(entry);
+  if (treeId !== undefined && root.treeStore !== undefined)
+    return { entry, directory: path.join(root.treeStore, treeId) };
   const id = sharedLayerId(entry);
   if (id === undefined || root.layerStore === undefined) throw symbolicLinkError(entry);
   return { entry, directory: path.join(root.layerStore, id) };

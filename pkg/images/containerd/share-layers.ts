@@ -3,6 +3,7 @@
  * overlay copies a file before it changes it, so nothing that a container writes reaches these files.
  */
 import { must } from '../../base/assert.ts';
+import { entryLink, referencedLayerId } from '../../cluster-model/state/tree-reference.ts';
 import { finishAll } from '../../host/in-parallel.ts';
 import type { StoredImage } from '../oci/blob-stores.ts';
 import type { StoredLayer } from '../oci/oci-layout.ts';
@@ -53,7 +54,11 @@ function fillCommand(source: LayerSnapshot, empty: readonly LayerSnapshot[], isT
   const { entry, directory } = layerLocation(source.root, source.snapshot);
   const targets = empty.map(({ root, snapshot }) => layerLocation(root, snapshot).entry);
   const { layerStore } = source.root;
-  const canShare = layerStore !== undefined && empty.every(({ root }) => root.layerStore !== undefined);
+  // A node that booted before the cluster referred to the tree store has not mounted it.
+  const needsTreeStore = [entry, entryLink.pathIn(entry)].some((file) => referencedLayerId(file) !== undefined);
+  const seesStores = ({ root }: LayerSnapshot): boolean =>
+    root.layerStore !== undefined && (!needsTreeStore || root.treeStore !== undefined);
+  const canShare = layerStore !== undefined && empty.every(seesStores);
   const hasOtherUsers = isTemplate || targets.length > 0;
   return canShare && hasOtherUsers
     ? linkLayerCommand(layerStore, entry, targets)

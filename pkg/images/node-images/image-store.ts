@@ -7,6 +7,7 @@ import { removePath } from '../../host/removal.ts';
 import { isIntact, recordContents } from '../../cluster-model/state/tree-contents.ts';
 import { hasText } from '../../cluster-model/state/stored-file.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
+import { referencedEntry } from '../../cluster-model/state/tree-reference.ts';
 
 /** How one container runtime gets its images. */
 export interface Unpacker {
@@ -57,6 +58,7 @@ export class ImageStore {
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = imagesHash(this.#unpacker.select(layout));
     if (hasText(this.#stamp, digest) && (await isIntact(this.#directory))) return digest;
+    await this.#dropReference();
     const fresh = path.join(this.#directory, 'fresh');
     await removePath(fresh);
     await this.#unpacker.unpack(fresh, layout, progress);
@@ -66,6 +68,7 @@ export class ImageStore {
 
   /** Moves a root into place. It has the images that `digest` identifies, and is on the disk. */
   async install(root: string, digest: string): Promise<void> {
+    await this.#dropReference();
     // The stamp is removed first and written last, so an interrupted import leaves none.
     await rm(this.#stamp, { force: true });
     await removePath(this.template);
@@ -74,6 +77,11 @@ export class ImageStore {
     await removePath(path.join(this.#directory, 'fresh'));
     await recordContents(this.#directory);
     await replaceFile(this.#stamp, digest);
+  }
+
+  /** Other clusters use the tree behind a reference, so it must not change. */
+  async #dropReference(): Promise<void> {
+    if (referencedEntry(this.#directory) !== undefined) await rm(this.#directory);
   }
 
   /** Like `prepare`, but only if one of these roots needs the template. */

@@ -8,7 +8,9 @@ import { ignoreCriCodes } from '../../cri/client/cri-error.ts';
 import type { ImageFsInfoResponse, ListContainersResponse, ListImagesResponse } from '../../generated/grpc/cri.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { poll } from '../../host/poll.ts';
-import { sandboxFiles } from '../../cluster-model/state/layout.ts';
+import { treeStoreOfCache } from '../../host/tree-store.ts';
+import { treeStoreOnNode } from '../../cluster-model/state/tree-reference.ts';
+import { cacheOf, sandboxFiles } from '../../cluster-model/state/layout.ts';
 import { containerdRootOnDisk } from '../../cluster-model/state/node-disk.ts';
 import { ContainerdClient, snapshotter } from '../containerd/client.ts';
 import type { ContainerdRoot } from '../containerd/root.ts';
@@ -92,7 +94,14 @@ export class NodeRuntime {
     if (this.containerd === undefined || !isUsual || !isOnDisk) return undefined;
     const layerStore = sandboxFiles.sharedLayers.pathIn(path.resolve(this.#address.disk, '../..'));
     const hasStore = isSameFile(layerStore, this.#address.rootDirectory + layerStoreOnNode);
-    return { client: this.containerd, directory, layerStore: hasStore ? layerStore : undefined };
+    const treeStore = treeStoreOfCache(cacheOf(path.resolve(this.#address.disk, '../../..')));
+    const hasTrees = treeStore !== undefined && isSameFile(treeStore, this.#address.rootDirectory + treeStoreOnNode);
+    return {
+      client: this.containerd,
+      directory,
+      layerStore: hasStore ? layerStore : undefined,
+      treeStore: hasTrees ? treeStore : undefined,
+    };
   }
 
   async images(): Promise<readonly NodeImage[]> {

@@ -1,6 +1,7 @@
 /**
  * A new node boots with all of the cluster's images, so that its first pods find them. The built-in ones come from
- * built-in-template.ts. A second template adds the others, with links to the layers that running nodes have.
+ * shared-template.ts, or else from built-in-template.ts. A second template adds the others, with links to the layers
+ * that running nodes have.
  */
 import { readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -11,6 +12,8 @@ import { imageAliases, type Alias } from '../../snapshot/image-aliases.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { removePath } from '../../host/removal.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
+import { treeStoreOfCache } from '../../host/tree-store.ts';
+import { treeStoreOnNode } from '../../cluster-model/state/tree-reference.ts';
 import { sandboxFiles } from '../../cluster-model/state/layout.ts';
 import { hasText, pathExists } from '../../cluster-model/state/stored-file.ts';
 import { blobsOfImage, targetOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
@@ -34,6 +37,7 @@ import { digestOf, hasDigest, type Descriptor } from '../oci/oci.ts';
 import { layerStoreOnNode, provideLayerStore } from '../shared-layers/layer-store.ts';
 import { provideBuiltInTemplate } from './built-in-template.ts';
 import { seedImages } from './seed-images.ts';
+import { sharedTemplateRoot } from './shared-template.ts';
 
 export interface TemplateOptions {
   readonly places: ImagePlaces;
@@ -115,13 +119,21 @@ async function fillTemplate(
   const stores = clusterBlobStores(places);
   const lease = `node-template-${digestOf(`${process.pid} ${Date.now()}`).slice(-12)}`;
   const layerStore = await provideLayerStore(path.dirname(places.nodes));
+  const treeStore = treeStoreOfCache(path.dirname(places.layout));
   await withTemporaryContainerd(directory, async ({ run, socket, root }) => {
     await run(['ln', '-s', path.resolve(layerStore), layerStoreOnNode]);
+    if (treeStore !== undefined) await run(['ln', '-s', treeStore, treeStoreOnNode]);
     const client = new ContainerdClient(socket, lease);
     try {
       await client.createLease(leaseLifetimeMs);
       await withDonors(rows.length === 0 ? [] : runningNodes(), lease, async (donors) => {
-        const sharing = { targets: [{ client, directory: root, layerStore }], donors, isTemplate: true, run, progress };
+        const sharing = {
+          targets: [{ client, directory: root, layerStore, treeStore }],
+          donors,
+          isTemplate: true,
+          run,
+          progress,
+        };
         const failedDigests = new Set<string>();
         for (const row of rows) {
           const image = stores.image(row);
@@ -184,10 +196,13 @@ async function savedManifest({ saved }: ImagePlaces): Promise<ClusterManifest | 
 /** Returns a function that provides a node's initial containerd root. Only the nodes that need images wait for them. */
 export function nodeTemplates(options: TemplateOptions): (node: string) => Promise<string> {
   const { places, base } = options;
+  const provideBuiltIn = async (): Promise<string> =>
+    (await sharedTemplateRoot(path.dirname(places.layout), base.digest)) ??
+    provideBuiltInTemplate(path.dirname(places.nodes), base.root, base.digest);
   let builtIn: Promise<string> | undefined;
   let building: Promise<string> | undefined;
   return async (node) => {
-    const root = await (builtIn ??= provideBuiltInTemplate(path.dirname(places.nodes), base.root, base.digest));
+    const root = await (builtIn ??= provideBuiltIn());
     const manifest = await savedManifest(places);
     const aliases = imageAliases(
       options.builtInNames ?? manifest?.builtImages ?? [],

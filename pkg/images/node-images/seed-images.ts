@@ -24,6 +24,10 @@ export function isSeeded(root: string): boolean {
   return existsSync(root) && existsSync(`${root}.images`);
 }
 
+export function markUnseeded(root: string): Promise<void> {
+  return rm(`${root}.images`, { force: true });
+}
+
 /**
  * Replaces a node's container runtime root with a copy of a template. Layers and blobs are immutable, so they are hard
  * links. Databases are modified in place, so they are copied. `finish` runs before the root counts as seeded.
@@ -34,13 +38,12 @@ export async function seedImages(
   digest: string,
   finish?: (root: string) => Promise<void>,
 ): Promise<void> {
-  const stamp = `${root}.images`;
-  await rm(stamp, { force: true });
+  await markUnseeded(root);
   const toolbox = toolboxFor(root);
   await removePath(root);
   makeReadableDirectory(path.dirname(root));
   await toolbox.mustRun(['cp', '-al', template, root]);
   for (const file of await databases(root)) await replaceFile(file, await readFile(file), { mode: 0o600 });
   await finish?.(root);
-  await replaceFile(stamp, digest);
+  await replaceFile(`${root}.images`, digest);
 }

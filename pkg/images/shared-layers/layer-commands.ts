@@ -19,6 +19,16 @@ export function copyLayerCommand(source: string, targets: readonly string[]): re
   return layersCommand('copy', source, ...targets);
 }
 
+/** Replaces the files of built-in layers, which are hard links to the cache, with copies. */
+export function copyBuiltInLayersCommand(snapshots: readonly string[]): readonly string[] {
+  return scriptCommand('layers.sh', ['copy-built-in', ...snapshots]);
+}
+
+/** Replaces a symbolic link with the built-in layer that a blob has. */
+export function unpackLayerCommand(snapshot: string, blob: string): readonly string[] {
+  return layersCommand('unpack', snapshot, blob);
+}
+
 /** Replaces built-in layers, whose files are hard links to the cache, with links to copies in the store. */
 export function storeBuiltInLayersCommand(store: string, snapshots: readonly string[]): readonly string[] {
   return layersCommand('store-built-in', store, layerStoreOnNode, ...snapshots);

@@ -62,7 +62,7 @@ async function writeImage(build: ImageBuild, work: string): Promise<OciLayout> {
   const cache = path.resolve(cacheOf(build.stateDirectory));
   const layout = cacheFiles.layout.pathIn(cache);
   const rootfs = await realpath(currentRootfs(cache));
-  const commands = path.dirname((await provideNodeCommands(cache, build.bundle)).bundle);
+  const commands = await realpath(path.dirname((await provideNodeCommands(cache, build.bundle)).bundle));
   const sources = {
     '.': rootfs,
     'opt/cni/bin': path.join(rootfs, 'usr/lib/cni'),

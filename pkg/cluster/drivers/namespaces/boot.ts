@@ -60,6 +60,8 @@ import { shellQuote } from '../../../base/shell/quote.ts';
 import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../../cluster-model/state/layout.ts';
 import { bootFiles, diskDirectories } from '../../../cluster-model/state/node-disk.ts';
 import { packageDirectory } from '../../../host/package-directory.ts';
+import { treeStoreOfCache } from '../../../host/tree-store.ts';
+import { treeStoreOnNode } from '../../../cluster-model/state/tree-reference.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 
@@ -238,12 +240,14 @@ async function writeBootFiles(
   };
   const mounts = mountsOfNode(savedMounts(paths.root), name);
   requireMountSources({ mounts });
+  const treeStore = treeStoreOfCache(cache);
   const shared = [
     ...hostMountPaths([...moduleMounts(), ...mounts]),
     ...readOnlyPaths(enclosingClone(paths.root)),
     // Coxswain's own files come last, so that no other mount hides them.
     ...readOnlyPaths([paths.bin, cacheFiles.dockerPrograms.pathIn(cache)]),
     { hostPath: await provideLayerStore(paths.root), nodePath: layerStoreOnNode, readOnly: true },
+    ...(treeStore === undefined ? [] : [{ hostPath: treeStore, nodePath: treeStoreOnNode, readOnly: true }]),
   ];
   const arrays = {
     host_name: [hostname],

@@ -52,6 +52,10 @@ import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
 import { updateTunnel } from '../../../host-network/tunnel/tunnel.ts';
+import { treeStoreOfCache, verifyTrees, verifyTreesIfDue } from '../../../host/tree-store.ts';
+import { nodeContainerdRoots } from '../../../images/shared-layers/layer-store.ts';
+import { lostLayers } from '../../../images/shared-layers/lost-layers.ts';
+import { lostReferences } from '../../../rootfs/build-references.ts';
 
 export interface NamespaceDriverOptions extends DriverOptions {
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */
@@ -308,8 +312,22 @@ export class NamespaceDriver implements NodeDriver {
     await this.#sharing;
   }
 
+  /** Whether the root filesystem or a built-in layer is missing, or known to be damaged. */
   async hasLostRootfs(): Promise<boolean> {
-    return !(await hasUsableRootfs(this.#cache));
+    return this.hasLostTrees || !(await hasUsableRootfs(this.#cache));
+  }
+
+  /** Whether the cluster refers to trees in the user's cache that are missing, or known to be damaged. */
+  get hasLostTrees(): boolean {
+    const store = treeStoreOfCache(this.#cache);
+    const hasLostLayers = nodeContainerdRoots(this.#paths.root).some((root) => lostLayers(root, store).length > 0);
+    return hasLostLayers || lostReferences(this.#cache).length > 0;
+  }
+
+  /** Looks for damage in the trees that the cluster refers to. */
+  async verifyTrees(when: 'now' | 'if due'): Promise<void> {
+    const store = treeStoreOfCache(this.#cache);
+    if (store !== undefined) await (when === 'now' ? verifyTrees(store) : verifyTreesIfDue(store));
   }
 
   #rejectUnsupported(): void {

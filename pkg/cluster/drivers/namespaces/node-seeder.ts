@@ -1,8 +1,10 @@
 import type { NodeSpec } from '../../../cluster-model/contracts/topology.ts';
 import { ImageStore } from '../../../images/node-images/image-store.ts';
 import { nodeTemplates, type TemplateOptions } from '../../../images/node-images/node-template.ts';
-import { isSeeded, seedImages } from '../../../images/node-images/seed-images.ts';
-import { imagePlaces } from '../../../images/store/cluster-images.ts';
+import { isSeeded, markUnseeded, seedImages } from '../../../images/node-images/seed-images.ts';
+import { restoreLostLayers } from '../../../images/shared-layers/lost-layers.ts';
+import { treeStoreOfCache } from '../../../host/tree-store.ts';
+import { clusterBlobStores, imagePlaces } from '../../../images/store/cluster-images.ts';
 import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../../cluster-model/state/layout.ts';
 import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
 import { dockerImageStore, seedDocker } from './docker-engine.ts';
@@ -31,6 +33,13 @@ export async function prepareNodeSeeder(options: SeederOptions): Promise<NodeSee
     runtime === 'docker'
       ? dockerImageStore(cache, binOf(stateDirectory))
       : new ImageStore(cacheFiles.containerd.pathIn(cache));
+  const restoreLayers = (node: Pick<NodeSpec, 'name'>): Promise<boolean> =>
+    restoreLostLayers(runtimeRoot(node), treeStoreOfCache(cache), clusterBlobStores(imagePlaces(stateDirectory)));
+  for (const node of nodes) {
+    if (await restoreLayers(node)) continue;
+    warn(`${node.name} has lost a layer of a built-in image, and must pull its own images again`);
+    await markUnseeded(runtimeRoot(node));
+  }
   const digest = await store.prepareFor(nodes.map(runtimeRoot), images, progress);
   const nodeTemplate = nodeTemplates({
     places: imagePlaces(stateDirectory),
@@ -42,7 +51,9 @@ export async function prepareNodeSeeder(options: SeederOptions): Promise<NodeSee
   });
   return async (node) => {
     if (isSeeded(runtimeRoot(node))) return;
-    if (runtime === 'docker') await seedDocker(store.template, runtimeRoot(node), digest);
-    else await seedImages(await nodeTemplate(node.name), runtimeRoot(node), digest);
+    if (runtime === 'docker') return seedDocker(store.template, runtimeRoot(node), digest);
+    await seedImages(await nodeTemplate(node.name), runtimeRoot(node), digest);
+    // The template of the loaded images can have the layers of an earlier build.
+    await restoreLayers(node);
   };
 }

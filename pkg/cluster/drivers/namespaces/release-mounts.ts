@@ -5,7 +5,7 @@ import { currentRootfs } from '../../../host/rootfs.ts';
 import { runCommand } from '../../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import { Toolbox } from '../../../host/toolbox.ts';
-import { cacheOf, binOf } from '../../../cluster-model/state/layout.ts';
+import { cacheFiles, cacheOf, binOf } from '../../../cluster-model/state/layout.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 
 const systemDirectories = ['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/usr'];
@@ -54,7 +54,7 @@ export async function releaseHostMounts(root: string, pid: number, needed: reado
 export function sandboxNeeds(root: string): readonly string[] {
   const withTargets = (file: string): readonly string[] => (existsSync(file) ? [file, realpathSync(file)] : [file]);
   const cache = cacheOf(path.dirname(root));
-  const own = [root, binOf(path.dirname(root)), cache, currentRootfs(cache)];
+  const own = [root, binOf(path.dirname(root)), cache, currentRootfs(cache), cacheFiles.treeStore.pathIn(cache)];
   const shared = [...moduleMounts(), ...savedMounts(root)].flatMap(({ hostPath }) => withTargets(hostPath));
   return [...own.flatMap(withTargets), process.execPath, ...shared, ...shared.map((file) => path.join(hostRoot, file))];
 }

@@ -1,9 +1,11 @@
+import { realpathSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { removePath } from '../../../../host/removal.ts';
 import { buildEntries } from '../../../../host/rootfs.ts';
 import { toolboxFor } from '../../../../host/toolbox.ts';
-import { cacheOf } from '../../../../cluster-model/state/layout.ts';
+import { cacheOf, referenceOnlyNames } from '../../../../cluster-model/state/layout.ts';
+import { referencedEntry } from '../../../../cluster-model/state/tree-reference.ts';
 
 /**
  * Copies a cluster's cache to `target`, which is missing or a symbolic link. It uses hard links unless the target is on
@@ -22,7 +24,11 @@ export async function cloneCache(stateDirectory: string, target: string): Promis
   await startOver();
   if ((await toolbox.run(['cp', '-al', '-t', fresh, ...entries])).code !== 0) {
     await startOver();
-    await toolbox.mustRun(['cp', '-a', '-t', fresh, ...entries]);
+    // A reference from another file system would not keep its tree.
+    const trees = entries
+      .filter((entry) => !referenceOnlyNames.test(path.basename(entry)))
+      .map((entry) => (referencedEntry(entry) === undefined ? entry : realpathSync(entry)));
+    await toolbox.mustRun(['cp', '-a', '-t', fresh, ...trees]);
     await toolbox.sync(fresh);
   }
   await rm(target, { force: true });

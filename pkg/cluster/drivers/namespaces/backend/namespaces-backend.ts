@@ -186,6 +186,11 @@ export class NamespacesBackend implements ClusterBackend {
     return this.#started;
   }
 
+  async hasDamagedBuild(): Promise<boolean> {
+    await this.driver.verifyTrees('now');
+    return this.driver.hasLostTrees;
+  }
+
   close(): Promise<void> {
     return this.driver.finishSharing();
   }

@@ -16,6 +16,8 @@ export async function repairFiles(cluster: NamespacesOptions): Promise<void> {
   const { stateDirectory, driver } = cluster;
   await finishReset(sandboxOf(stateDirectory));
   await removeLeftovers(stateDirectory);
+  // A user starts a running cluster to repair it.
+  await driver.verifyTrees(driver.hasSandbox ? 'now' : 'if due');
   if (!(await driver.hasLostRootfs())) return;
   await ensureImages(cluster);
   if (driver.hasSandbox) await cluster.shutDown();
