@@ -138,7 +138,7 @@ configure_network() {
   # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
   local idle name
   exec {idle}<> <(:)
-  until [ -e /sys/class/net/eth0 ]; do read -r -t 0.01 -u "$idle" || true; done
+  until [ -e /sys/class/net/eth0 ]; do read -r -t 0.003 -u "$idle" || true; done
   exec {idle}<&-
   ip -batch - << END
 link set lo up

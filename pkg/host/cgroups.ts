@@ -65,7 +65,7 @@ export async function removeCgroupTree(directory: string): Promise<void> {
     for (const cgroup of cgroupTree(directory)) attempt(() => rmdirSync(cgroup));
     return !existsSync(directory);
   };
-  await poll(tryToRemove, 3000, 30);
+  await poll(tryToRemove, 3000, 5);
 }
 
 /**

@@ -20,6 +20,7 @@ import { unlockTree } from './probe/unlock-tree.ts';
 import { isRoot } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { hasLockedDirectory } from './locked-directories.ts';
+import { listDirectory } from './proc.ts';
 import { mountPoints } from './mount-points.ts';
 import { runCommand } from './run-command.ts';
 import { isOwnKubeconfig, isSharedLink, namesIn } from './state-directory.ts';
@@ -174,11 +175,31 @@ export async function checkRemovable(stateDirectory: string, scope: RemovalScope
   requireUnmounted(...(await clusterEntries(stateDirectory, scope)));
 }
 
+/** Returns what can be removed of an entry while the markers and the tools must stay. */
+function bulkOf(entry: string): readonly string[] {
+  const name = path.basename(entry);
+  if (name.startsWith('rootfs')) return [];
+  if (!Object.values(ownedDirectories).some(({ markers }) => markers.test(name))) return [entry];
+  const isDirectory = lstatSync(entry, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isDirectory ? listDirectory(entry).map((child) => path.join(entry, child)) : [];
+}
+
+/** Removes most of these entries with one toolbox. It only saves time, and leaves the errors to `removePath`. */
+async function removeBulk(stateDirectory: string, entries: readonly string[]): Promise<void> {
+  const toolbox = toolboxFor(stateDirectory);
+  if (process.platform !== 'linux' || !toolbox.hasTools) return;
+  const nodeList = sandboxFiles.nodeList.pathIn(sandboxOf(stateDirectory));
+  if (entries.includes(nodeList)) await removePath(nodeList);
+  const targets = entries.flatMap(bulkOf).flatMap((target) => resolveEntry(target) ?? []);
+  if (targets.length > 0) await tryCommand(toolbox.command(['rm', '-rf', '--', ...targets]));
+}
+
 /** Removes the files of a cluster whose nodes no longer run, except for its lock and its records. */
 export async function removeClusterFiles(stateDirectory: string, scope: RemovalScope): Promise<void> {
   const entries = [...(await clusterEntries(stateDirectory, scope))];
   if (scope === 'nodes') entries.push(...(await lockedCacheEntries(stateDirectory)));
   requireUnmounted(...entries);
+  await removeBulk(stateDirectory, entries);
   for (const entry of entries) await removePath(entry);
   for (const name of subdirectoriesOf(scope)) await removeEmpty(ownedDirectories[name].path.pathIn(stateDirectory));
   if (scope === 'everything') await removeKubeconfig(stateDirectory);

@@ -5,6 +5,9 @@ import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
+import { referencedLayerId } from '../../cluster-model/state/tree-reference.ts';
+import { linkTree } from '../../host/link-tree.ts';
+import { snapshotDirectories } from '../shared-layers/layer-store.ts';
 
 /** These directories hold thousands of image files, and none of the runtime's databases. */
 const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
@@ -39,10 +42,13 @@ export async function seedImages(
   finish?: (root: string) => Promise<void>,
 ): Promise<void> {
   await markUnseeded(root);
-  const toolbox = toolboxFor(root);
   await removePath(root);
   makeReadableDirectory(path.dirname(root));
-  await toolbox.mustRun(['cp', '-al', template, root]);
+  // The files of a layer can belong to other users. Links to layers are so few that a process would take longer.
+  const snapshots = snapshotDirectories(template);
+  const hasOnlyLinks = snapshots.length > 0 && snapshots.every((snapshot) => referencedLayerId(snapshot) !== undefined);
+  if (hasOnlyLinks) await linkTree(template, root);
+  else await toolboxFor(root).mustRun(['cp', '-al', template, root]);
   for (const file of await databases(root)) await replaceFile(file, await readFile(file), { mode: 0o600 });
   await finish?.(root);
   await replaceFile(`${root}.images`, digest);

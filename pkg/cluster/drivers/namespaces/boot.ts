@@ -68,6 +68,8 @@ import { treeStoreOnNode } from '../../../cluster-model/state/tree-reference.ts'
 /** The CPU weight of one ordinary process. */
 const processWeight = 1024;
 const bootTimeoutMs = 120_000;
+/** Each check reads a few small files, and a boot or a kill takes only tens of milliseconds. */
+const pollMs = 3;
 
 /** Replaces a file without following a symbolic link. Other users may read it, whatever the umask. */
 export async function writeStateFile(file: string, content: string): Promise<void> {
@@ -103,6 +105,7 @@ async function waitDuringBoot<T>({ subject, launcher, proc, log }: Boot, check: 
   const result = await poll(
     () => check() || (isRunning(launcher, proc) ? undefined : fail('boot-failed', 'failed to boot')),
     bootTimeoutMs,
+    pollMs,
   );
   return result ?? fail('timeout', 'did not boot in time');
 }
@@ -140,8 +143,9 @@ export async function bootSandbox(
 ): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
   const log = sandboxLog(root, 'sandbox');
-  // An earlier sandbox may be running without a PID file.
-  await killSandbox(root);
+  // An earlier sandbox may be running without a PID file. Looking for it reads a file of each of the host's processes.
+  const hasBooted = sandboxFiles.cgroup.existsIn(root) || sandboxFiles.fstab.existsIn(root) || existsSync(log);
+  if (hasBooted) await killSandbox(root);
   await sweepCgroups(sandboxCgroup(root));
   const cgroup = newSandboxCgroup();
   await writeStateFile(sandboxFiles.cgroup.pathIn(root), `${cgroup}\n`);
@@ -175,11 +179,11 @@ async function killInit(pids: readonly number[], cgroup: string | undefined, san
   for (const pid of pids) signalProcess(pid, 'SIGKILL');
   let checks = 0;
   const hasExited = (): boolean => {
-    if (cgroup !== undefined) thawKilled(cgroup);
-    if (++checks % 25 === 0) sandboxes.forEach(continueShells);
+    if (cgroup !== undefined && checks % 10 === 0) thawKilled(cgroup);
+    if (++checks % 150 === 0) sandboxes.forEach(continueShells);
     return !pids.some((pid) => isRunning(pid));
   };
-  if (pids.length === 0 || (await poll(hasExited, 15_000, 20))) return;
+  if (pids.length === 0 || (await poll(hasExited, 15_000, pollMs))) return;
   throw new ClusterError(
     'timeout',
     `the cluster's init process (PID ${pids.at(-1)}) did not exit`,
@@ -192,7 +196,7 @@ export async function killSandbox(root: string): Promise<void> {
   const pid = sandboxPid(root);
   await killInit(pid === undefined ? bootProcesses(root) : [pid], sandboxCgroup(root));
   // Its launcher has yet to reap it.
-  await poll(() => sandboxPid(root) === undefined, 10_000);
+  await poll(() => sandboxPid(root) === undefined, 10_000, pollMs);
 }
 
 /** Kills all processes of a node, even if its boot was interrupted. */

@@ -26,6 +26,7 @@ import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../.
 import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../../host/user-namespace.ts';
 import { nodeDirectory } from '../../../cluster-model/state/layout.ts';
+import { bootFiles } from '../../../cluster-model/state/node-disk.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';
@@ -275,7 +276,8 @@ export class NamespaceNode implements ClusterNode {
     const { name, ip } = this;
     const sandbox = this.#sandboxPid;
     // Two boots must never share a disk.
-    await killNode(this.#paths.root, name, sandbox);
+    const hasBooted = Object.values(bootFiles).some((file) => file.existsIn(this.#disk));
+    if (hasBooted) await killNode(this.#paths.root, name, sandbox);
     const services = await this.#prepareBoot(this.#disk);
     const runInSandbox = (command: readonly string[]): Promise<string> => this.#mustRun([sandbox], command);
     await bootNode({

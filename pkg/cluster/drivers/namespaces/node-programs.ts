@@ -1,12 +1,12 @@
 /** Copies what nodes run into the state directory. A package manager may replace the installation at any time. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
-import { replaceFile } from '../../../base/files/replace-file.ts';
+import { temporaryName } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { finishAll } from '../../../host/in-parallel.ts';
+import { linkTree } from '../../../host/link-tree.ts';
 import { removePath } from '../../../host/removal.ts';
 import type { SandboxPaths } from '../../../host/sandbox-process.ts';
 import { linkOrCopy } from '../../../images/oci/oci-layout.ts';
@@ -15,11 +15,22 @@ import { binFiles, bundleCommands, markerTool, toolCommands } from '../../../clu
 import { hasText } from '../../../cluster-model/state/stored-file.ts';
 import { startScript } from './start-script.ts';
 
-/** A running shell keeps the file that it has opened. */
-async function writeScript(file: string, text: string): Promise<void> {
+/**
+ * A running shell keeps the file that it has opened. The file is not synced, because each start compares it. These
+ * small writes would take ten times as long through the thread pool.
+ */
+function writeScript(file: string, text: string): void {
   if (hasText(file, text)) return;
   makeReadableDirectory(path.dirname(file));
-  await replaceFile(file, text, { mode: 0o755 });
+  const temporary = temporaryName(file);
+  try {
+    writeFileSync(temporary, text);
+    chmodSync(temporary, 0o755);
+    renameSync(temporary, file);
+  } catch (err) {
+    rmSync(temporary, { force: true });
+    throw err;
+  }
 }
 
 /** Copies deploy/node, and links its tools into the nodes' PATH. */
@@ -32,9 +43,7 @@ export async function installScripts({ bin, scripts }: SandboxPaths, deployDirec
   const names = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter(
     (name) => !name.endsWith('.test.ts') && statSync(path.join(source, name)).isFile(),
   );
-  await Promise.all(
-    names.map((name) => writeScript(path.join(scripts, name), readFileSync(path.join(source, name), 'utf8'))),
-  );
+  for (const name of names) writeScript(path.join(scripts, name), readFileSync(path.join(source, name), 'utf8'));
   for (const name of toolCommands) {
     const tool = path.join(bin, name);
     await rm(`${tool}.new`, { force: true });
@@ -53,9 +62,9 @@ export async function installCommands({ bin }: SandboxPaths, cache: string, bund
   await linkOrCopy(commands.bundle, binFiles.bundle.pathIn(bin));
   const programs = binFiles.programs.pathIn(bin);
   await removePath(`${programs}.new`);
-  makeReadableDirectory(`${programs}.new`);
-  for (const file of commands.files) await linkOrCopy(file, path.join(`${programs}.new`, path.basename(file)));
+  await linkTree(path.join(path.dirname(commands.bundle), 'coxswain'), `${programs}.new`);
+  chmodSync(`${programs}.new`, 0o755);
   await removePath(programs);
   await rename(`${programs}.new`, programs);
-  await finishAll(bundleCommands.map((name) => writeScript(path.join(bin, name), startScript(bin, name))));
+  for (const name of bundleCommands) writeScript(path.join(bin, name), startScript(bin, name));
 }

@@ -48,6 +48,7 @@ interface QuickNodes {
 }
 
 const pollMs = 10;
+const roundsPerExitCheck = 20;
 const exitRecordedMs = 10_000;
 /** A slow host may have to unpack images first. */
 const startMs = 300_000;
@@ -68,8 +69,10 @@ async function failure(code: ClusterErrorCode, what: string, node: QuickNode): P
 
 async function waitForControl(startedMs: number, node: QuickNode, signal?: AbortSignal): Promise<void> {
   const deadline = performance.now() + startMs;
-  while (!(await canConnect({ path: node.pathFromHere(controlSocket) }))) {
-    const end = await exitErrorSince(startedMs, node);
+  // Finding the node's processes reads many files, so most rounds only try the socket.
+  const socket = { path: node.pathFromHere(controlSocket) };
+  for (let round = 0; !(await canConnect(socket)); round++) {
+    const end = round % roundsPerExitCheck === 0 ? await exitErrorSince(startedMs, node) : undefined;
     if (end !== undefined) throw end;
     if (performance.now() > deadline) throw await failure('timeout', 'does not respond', node);
     await delay(pollMs, undefined, { signal });
