@@ -131,7 +131,7 @@ function inStableOrder(lines: readonly string[]): string[] {
   const group = (line: string): string => {
     if (!line.startsWith('[')) return 'z';
     if (/cp -al .*\/nodes\//.test(line)) return `copy ${line}`;
-    if (/ token create|: load /.test(line)) return 'overlapping';
+    if (/ token create|: load | files of \S+\/coxswain\/images/.test(line)) return 'overlapping';
     if (/^\[(api|images)\]|internal forward|\] (create|vagrant) /.test(line)) return '';
     return /\b[mw]\d?-k8s\b/.exec(line)?.[0] ?? '';
   };

@@ -39,6 +39,7 @@ export interface NewTree {
 export async function addTree(store: string, { label, fill, target }: NewTree, reference: string): Promise<void> {
   const entry = path.join(store, `${label}-${randomBytes(6).toString('hex')}`);
   await mkdir(store, { recursive: true, mode: 0o700 });
+  await rm(path.join(store, verifiedName), { force: true });
   await fill(entry);
   await recordContents(entry);
   await symlink(target(entry), entryLink.pathIn(entry));

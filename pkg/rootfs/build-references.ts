@@ -4,10 +4,11 @@ import { mkdir, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { cacheFiles, referenceOnlyNames } from '../cluster-model/state/layout.ts';
+import type { StoredPath } from '../cluster-model/state/stored-file.ts';
 import { isIntact } from '../cluster-model/state/tree-contents.ts';
 import { isLiveReference, referencedEntry } from '../cluster-model/state/tree-reference.ts';
 import { linkTree } from '../host/link-tree.ts';
-import { listDirectory } from '../host/proc.ts';
+import { listDirectory, readValue } from '../host/proc.ts';
 import { buildEntries } from '../host/rootfs.ts';
 import { addTree } from '../host/tree-store.ts';
 import {
@@ -32,6 +33,17 @@ export async function dropLostReferences(cache: string): Promise<void> {
   for (const reference of lostReferences(cache)) await rm(reference);
 }
 
+function isInStore(reference: string, store: string): boolean {
+  return isLiveReference(reference) && path.dirname(referencedEntry(reference) ?? '') === store;
+}
+
+/** Whether a cache refers to a template in this store that has the images that the cache has unpacked. */
+export function hasStoredTemplate(cache: string, store: string): boolean {
+  const digestIn = (entry: StoredPath): string => readValue(path.join(entry.pathIn(cache), 'digest'));
+  const isCurrent = digestIn(cacheFiles.sharedTemplate) === digestIn(cacheFiles.containerd);
+  return isCurrent && hasSharedTemplate(cache) && isInStore(cacheFiles.sharedTemplate.pathIn(cache), store);
+}
+
 async function storeTree(tree: string, store: string, reference: string): Promise<void> {
   const name = path.basename(tree);
   const target = (entry: string): string => path.join(entry, name);
@@ -44,16 +56,24 @@ async function storeTree(tree: string, store: string, reference: string): Promis
   await addTree(store, { label: name, fill, target }, reference);
 }
 
-/** Creates a cache with the build of `from`, whose trees are in the store. The caller holds the lock. */
-export async function storeBuild(from: string, template: PreparedTemplate, store: string, to: string): Promise<void> {
+/**
+ * Creates a cache with the build of `from`, whose trees are in the store. Without a new template, it gets that of
+ * `from`. The caller holds the lock.
+ */
+export async function storeBuild(
+  from: string,
+  template: PreparedTemplate | undefined,
+  store: string,
+  to: string,
+): Promise<void> {
   const names = (await buildEntries(from, 'all')).filter((name) => !referenceOnlyNames.test(name));
   await linkTree(from, to, (name) => names.includes(name) && !treeNames.test(name));
   for (const name of names.filter((entry) => treeNames.test(entry))) {
     const tree = path.join(from, name);
-    const isStored = isLiveReference(tree) && path.dirname(referencedEntry(tree) ?? '') === store;
-    if (isStored) linkSync(tree, path.join(to, name));
+    if (isInStore(tree, store)) linkSync(tree, path.join(to, name));
     else await storeTree(tree, store, path.join(to, name));
   }
-  await storeSharedTemplate(template, store, to);
+  if (template === undefined) linkSync(cacheFiles.sharedTemplate.pathIn(from), cacheFiles.sharedTemplate.pathIn(to));
+  else await storeSharedTemplate(template, store, to);
   await symlink(store, cacheFiles.treeStore.pathIn(to));
 }

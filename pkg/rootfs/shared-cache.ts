@@ -16,7 +16,7 @@ import { toolboxFor } from '../host/toolbox.ts';
 import { removeUnusedTrees, verifyTreesIfDue } from '../host/tree-store.ts';
 import { isTrustedCache } from '../host/user-cache.ts';
 import { hasSharedTemplate, prepareSharedTemplate } from '../images/node-images/shared-template.ts';
-import { lostReferences, storeBuild, treeNames } from './build-references.ts';
+import { hasStoredTemplate, lostReferences, storeBuild, treeNames } from './build-references.ts';
 import { bundleRelease } from './bundle-files.ts';
 import { DownloadStore } from './download-store.ts';
 import { cacheFiles, targetOfTemporary, treeStore, userCacheFiles } from '../cluster-model/state/layout.ts';
@@ -29,6 +29,8 @@ import { contentsFile } from '../cluster-model/state/tree-reference.ts';
 /** Whether a cluster's cache gets a hard link to each file of a shared build, or references to its large trees. */
 export type Sharing = 'files' | 'references';
 
+type CopyCache = (from: string, to: string) => Promise<void>;
+
 const sharedTrees = (): string => path.resolve(treeStore.pathIn(cacheDirectory(process.env)));
 const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
 const sharedReleases = (): string => userCacheFiles.releases.pathIn(cacheDirectory(process.env));
@@ -37,11 +39,7 @@ const releaseDirectory = (release: string): string => path.join(sharedReleases()
 const releasesMax = 4;
 
 /** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */
-async function replaceWithLinks(
-  from: string,
-  to: string,
-  copy: (from: string, to: string) => Promise<void>,
-): Promise<void> {
+async function replaceWithLinks(from: string, to: string, copy: CopyCache): Promise<void> {
   const [fresh, previous] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
   try {
     await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
@@ -173,8 +171,20 @@ function canStoreTrees(cache: string): boolean {
   return attempt(tryProbe) ?? false;
 }
 
+/**
+ * Returns a function that copies `cache` with its trees in the store, unless that is impossible. A new template takes a
+ * second, so it is prepared in `work` before the lock is taken.
+ */
+async function prepareStoring(cache: string, work: string): Promise<CopyCache | undefined> {
+  const store = sharedTrees();
+  if (hasStoredTemplate(cache, store)) return (from, to) => storeBuild(from, undefined, store, to);
+  if (!canStoreTrees(cache)) return undefined;
+  const template = await prepareSharedTemplate(cache, work).catch(() => undefined);
+  return template && ((from, to) => storeBuild(from, template, store, to));
+}
+
 /** Replaces the shared builds with that of `cache`. `copyRelease` creates the directory of its release. */
-async function publishBuild(cache: string, copyRelease: (from: string, to: string) => Promise<void>): Promise<void> {
+async function publishBuild(cache: string, copyRelease: CopyCache): Promise<void> {
   const release = await builtRelease(cache);
   if (!(await isShared(cache)) || !existsSync(sharedImages()))
     await replaceWithLinks(cache, sharedImages(), linkWholeBuild);
@@ -207,13 +217,9 @@ export async function keepSharedCache(cache: string): Promise<void> {
   const work = path.join(cache, '.build-template');
   try {
     await removePath(work);
-    // This takes a second, so other clusters do not wait for it.
-    const canStore = release !== undefined && canStoreTrees(cache);
-    const template = canStore ? await prepareSharedTemplate(cache, work).catch(() => undefined) : undefined;
-    const copyRelease = (from: string, to: string): Promise<void> =>
-      template === undefined ? linkWholeBuild(from, to) : storeBuild(from, template, sharedTrees(), to);
+    const copyRelease = release === undefined ? undefined : await prepareStoring(cache, work);
     const publish = async (): Promise<void> => {
-      if (!(await isKept(template !== undefined))) await publishBuild(cache, copyRelease);
+      if (!(await isKept(copyRelease !== undefined))) await publishBuild(cache, copyRelease ?? linkWholeBuild);
     };
     await withCacheLock(publish, { isShared: false });
   } finally {
@@ -223,6 +229,7 @@ export async function keepSharedCache(cache: string): Promise<void> {
   await toolboxFor(cache)
     .sync([sharedImages(), sharedReleases(), sharedTrees()], beganMs)
     .catch(() => undefined);
+  await verifyTreesIfDue(sharedTrees());
 }
 
 /** Removes the trees that no cluster and no shared build refers to. Returns whether there were any. */

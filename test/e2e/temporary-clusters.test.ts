@@ -75,3 +75,18 @@ test.each(['--quick', '--workers=0'])('create %s keeps its CA over a reset, and 
   expect(readdirSync(clusters)).toEqual([]);
   await expectNothingLeft();
 });
+
+test("neither nodes nor containers sync the host's file system, and the cluster starts again", async () => {
+  const line = await startOwner([cli, 'create', '--quick', '--exit-with-parent', '--output=json'], '');
+  const { name, kubeconfig } = JSON.parse(line) as { readonly name: string; readonly kubeconfig: string };
+  await coxswain('stop', name);
+  await coxswain('start', name);
+  await coxswain('kubectl', `--kubeconfig=${kubeconfig}`, 'run', 'web', '--image=nginx');
+  await coxswain('kubectl', `--kubeconfig=${kubeconfig}`, 'wait', '--for=condition=Ready', 'pod/web');
+  const mounts = await coxswain('shell', `--name=${name}`, 'm-k8s', '--', 'grep', '^overlay ', '/proc/mounts');
+  expect(mounts).toContain('/rootfs ');
+  expect(mounts.split('\n').filter((mount) => / rw,/.test(mount) && !mount.includes('volatile'))).toEqual([]);
+  expect(readdirSync(path.join(clusters, name, 'sandbox'))).not.toContain('synced');
+  owner?.stdin.end();
+  await expectNothingLeft();
+});

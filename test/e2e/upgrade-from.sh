@@ -230,7 +230,11 @@ for type in "${types[@]}"; do
   find "$builds/checkout/state/cache/debs" -name '*.deb' -exec sha256sum {} + |
     while read -r sum file; do cp "$file" "$home/cache/coxswain/downloads/$sum"; done
   # An upgrade builds the nodes, unless the user's cache has them. This covers the second case, which is faster.
-  if [ "$type" = quick ]; then cp -a --reflink=auto "$builds/checkout/coxswain/releases" "$home/cache/coxswain"; fi
+  if [ "$type" = quick ]; then
+    mkdir -p "$home/cache/coxswain/releases"
+    cp -a --reflink=auto "$builds/checkout/coxswain/images" \
+      "$home/cache/coxswain/releases/$(sed -n '2s|^//release=||p' dist/coxswain.cjs)"
+  fi
   if ! is_docker; then check_cluster "$type"; continue; fi
   test/support/docker/engine.sh start "$home/engine"
   test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine "$type"

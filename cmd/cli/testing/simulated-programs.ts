@@ -30,6 +30,13 @@ function unwrap(argv: readonly string[]): { readonly command: readonly string[];
   return { command, pid: Number(/(\d+)\/ns\//.exec(argv[end - 1] ?? '')?.[1]) };
 }
 
+/** Leaves out the text of the script that syncs files, and its time. */
+function describe(command: readonly string[]): string {
+  const [, , , script, since, ...trees] = command;
+  if (script !== 'sync-trees.sh') return command.join(' ');
+  return `sync ${since === '0' ? 'all' : 'changed'} files of ${trees.join(' ')}`;
+}
+
 export class SimulatedPrograms {
   readonly kernel: SimulatedKernel;
   /** Results for the command lines that contain a text. */
@@ -47,7 +54,7 @@ export class SimulatedPrograms {
   run(call: ProgramCall): ProgramResult | Promise<ProgramResult> {
     const { command, pid = 0 } = unwrap(call.argv);
     const init = this.kernel.inits.get(pid);
-    const line = command.join(' ');
+    const line = describe(command);
     const { argv, env, detached } = call;
     const shown = this.showsWholeCalls ? `${argv.join(' ')} ${JSON.stringify({ env, detached })}` : line;
     this.#host.record(`[${init?.name ?? 'host'}] ${shown}`);

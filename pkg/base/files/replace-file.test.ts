@@ -1,6 +1,7 @@
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { setDisposable } from './disposable-files.ts';
 import { isTemporaryName, replaceFile, replaceFileSync } from './replace-file.ts';
 
 let directory: string;
@@ -39,4 +40,18 @@ test('writes under a hidden name, and keeps the old content when writing fails',
   expect(others.map(isTemporaryName)).toEqual([true]);
   expect(fs.readdirSync(directory)).toEqual(['state']);
   expect(fs.readFileSync(file, 'utf8')).toBe('old');
+});
+
+test('syncs nothing in a disposable directory, and everything beside it', async () => {
+  const handle = await fs.promises.open(directory);
+  const sync = jest.spyOn(Object.getPrototypeOf(handle) as typeof handle, 'sync');
+  await handle.close();
+  const disposable = path.join(directory, 'stat');
+  fs.mkdirSync(disposable);
+  setDisposable(disposable, true);
+  await replaceFile(path.join(disposable, 'file'), 'new');
+  expect(sync).not.toHaveBeenCalled();
+  await replaceFile(file, 'new');
+  expect(sync).toHaveBeenCalledTimes(2);
+  sync.mockRestore();
 });

@@ -7,7 +7,14 @@ import { errorMessage } from '../../../pkg/base/errors.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { inParallel } from '../../../pkg/host/in-parallel.ts';
 import { commands } from '../../robustness/faults/commands.ts';
-import { clusterCache, stateFiles, surroundings, userCache, type Cases } from '../../robustness/faults/damage.ts';
+import {
+  clusterCache,
+  sharedTrees,
+  stateFiles,
+  surroundings,
+  userCache,
+  type Cases,
+} from '../../robustness/faults/damage.ts';
 import { DiskStore } from '../../robustness/faults/disk-store.ts';
 import { interruptions, NotReached } from '../../robustness/faults/interrupt.ts';
 import { Laptop } from '../../robustness/faults/laptop.ts';
@@ -29,6 +36,7 @@ const groups: Readonly<Record<string, (user: User, group: string) => Promise<Cas
   'state files': stateFiles,
   "cluster's cache": clusterCache,
   "user's cache": userCache,
+  'shared trees': sharedTrees,
   "node archive, cluster's cache": clusterCache,
   "node archive, user's cache": userCache,
 };

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { scriptCommand } from '../../../pkg/host/shell-script.ts';
+import { syncTreesCommand } from '../../../pkg/host/sync-trees.ts';
 
 let root = '';
 const at = (name: string): string => path.join(root, name);
@@ -66,4 +67,39 @@ test('take-context-copy.sh takes only a copy of this boot, and only with its ind
   expect(readdirSync(at('second'))).toEqual(['file', 'files']);
   expect(await run('take-context-copy.sh', [root, 'second', at('third')])).toBe('');
   expect(readdirSync(at('third'))).toEqual(['files']);
+});
+
+describe('sync-trees.sh', () => {
+  /** Runs the script with this program as its `sync`. */
+  function syncWith(program: string, sinceMs?: number): Promise<string> {
+    mkdirSync(at('bin'));
+    writeFileSync(at('bin/sync'), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
+    const variables = [`PATH=${at('bin')}:${process.env['PATH']}`, `LOG=${at('log')}`];
+    return mustRun('env', [...variables, ...syncTreesCommand([at('source')], sinceMs)]);
+  }
+  const recordArguments = 'printf "%s\\n" "$@" >> "$LOG"';
+
+  test('syncs each file and directory once, and no file system', async () => {
+    linkSync(at('source/file'), at('source/other name'));
+    await syncWith(recordArguments);
+    const lines = readFileSync(at('log'), 'utf8').trim().split('\n');
+    expect(lines.map((line) => line.replace('other name', 'file')).sort()).toEqual([
+      '--',
+      at('source'),
+      at('source/file'),
+    ]);
+  });
+
+  test('skips the files that have not changed', async () => {
+    await syncWith(recordArguments, Date.now() + 60_000);
+    expect(existsSync(at('log'))).toBe(false);
+  });
+
+  test('ignores a file that has been removed meanwhile', async () => {
+    await expect(syncWith('echo "sync: error opening file" >&2; exit 1')).resolves.toBe('');
+  });
+
+  test('fails if the disk does', async () => {
+    await expect(syncWith('echo "sync: error syncing file" >&2; exit 1')).rejects.toThrow('error syncing file');
+  });
 });

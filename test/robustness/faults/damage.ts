@@ -72,11 +72,53 @@ async function pullImages(user: User): Promise<void> {
 export function userCache(user: User): Promise<Cases> {
   return cacheCases(user, 'home/.cache/coxswain/images', async (damage) => {
     await user.restore('no cluster');
+    // A CI system restores only this directory.
+    await user.laptop.root('rm -r home/.cache/coxswain/{releases,trees}');
     await damage();
     await user.boot('create', 'dev', '--quick');
     await user.addData();
     await pullImages(user);
   });
+}
+
+/** Damages the trees to which the user's clusters refer, as a cleaner does while a cluster is stopped. */
+export function sharedTrees(user: User): Promise<Cases> {
+  const store = 'home/.cache/coxswain/trees';
+  const patterns = {
+    'root filesystem': 'rootfs-*',
+    commands: 'commands-*',
+    template: 'shared-*',
+    layers: `${'?'.repeat(64)}-*`,
+    all: '*',
+  };
+  const cases = new Map<string, () => Promise<void>>();
+  for (const [name, pattern] of Object.entries(patterns)) {
+    for (const kind of ['removed', 'emptied', 'thinned'] as const) {
+      const damage = async (): Promise<void> => {
+        const entries = await find(user, store, `-maxdepth 1 -type d -name '${pattern}'`);
+        await damageAll(
+          user,
+          kind,
+          entries.map((entry) => `${store}/${entry}`),
+        );
+        await user.laptop.root(`touch --no-create --date='2 days ago' ${store}/.verified`);
+      };
+      cases.set(`${name} ${kind}, then create`, async () => {
+        await user.restore('no cluster');
+        await damage();
+        await user.boot('create', 'dev', '--quick');
+        await user.addData();
+        await pullImages(user);
+      });
+      cases.set(`${name} ${kind}, then start`, async () => {
+        await user.restore('restored');
+        await damage();
+        await user.startWithData();
+        await pullImages(user);
+      });
+    }
+  }
+  return Promise.resolve(cases);
 }
 
 export function clusterCache(user: User): Promise<Cases> {
