@@ -212,6 +212,9 @@ export async function keepSharedCache(cache: string): Promise<void> {
     return needsTrees ? hasStoredBuild(releaseDirectory(release), release) : existsSync(releaseDirectory(release));
   };
   if (await isKept(true)) return;
+  // A copy on another file system always differs. It must not replace a build to which clusters can refer.
+  const isStored = release !== undefined && (await hasStoredBuild(releaseDirectory(release), release));
+  if (isStored && existsSync(sharedImages()) && !canStoreTrees(cache)) return;
 
   const beganMs = Date.now();
   const work = path.join(cache, '.build-template');
