@@ -1,6 +1,6 @@
 /** Adds, verifies and collects the entries of a tree store. cluster-model/state/tree-reference.ts has their layout. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { lstatSync, realpathSync, statSync } from 'node:fs';
 import { link, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { attempt } from '../base/errors.ts';
@@ -19,6 +19,11 @@ const bootId = (): string => readValue('/proc/sys/kernel/random/boot_id');
 
 function entriesOf(store: string): readonly string[] {
   return listDirectory(store).flatMap((id) => (id === verifiedName ? [] : path.join(store, id)));
+}
+
+/** Returns the number of names of an entry's link, whose target may exist only on the nodes. */
+function linkCount(entry: string): number {
+  return attempt(() => lstatSync(entryLink.pathIn(entry)), 'ENOENT', 'ENOTDIR')?.nlink ?? 0;
 }
 
 /** Returns the store that a cluster's cache refers to, if there is one. */
@@ -51,7 +56,8 @@ export async function verifyTrees(store: string): Promise<void> {
   // The store may be read-only, or the disk full.
   const ignore = (): void => undefined;
   for (const entry of entriesOf(store)) {
-    const isDamaged = existsSync(entryLink.pathIn(entry)) && !(await isIntact(entry));
+    // Another process may still be writing an entry that has no link.
+    const isDamaged = linkCount(entry) > 0 && !(await isIntact(entry));
     if (isDamaged) await rm(contentsFile.pathIn(entry), { force: true }).catch(ignore);
   }
   await writeFile(path.join(store, verifiedName), bootId()).catch(ignore);
@@ -66,8 +72,7 @@ export async function verifyTreesIfDue(store: string): Promise<void> {
 
 /** Removes the entries without a reference, and returns their number. The caller holds the lock of the user's cache. */
 export async function removeUnusedTrees(store: string): Promise<number> {
-  const referenceCount = (entry: string): number => (attempt(() => lstatSync(entryLink.pathIn(entry)))?.nlink ?? 1) - 1;
-  const unusedEntries = entriesOf(store).filter((entry) => referenceCount(entry) === 0);
+  const unusedEntries = entriesOf(store).filter((entry) => linkCount(entry) <= 1);
   if (entriesOf(store).length === 0) await rm(path.join(store, verifiedName), { force: true });
   if (unusedEntries.length === 0) return 0;
   for (const entry of unusedEntries) await removePath(entry);
