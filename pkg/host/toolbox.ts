@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import type { Advice } from '../base/advice.ts';
 import { errorMessage } from '../base/errors.ts';
 import { isDisposable } from '../base/files/disposable-files.ts';
+import type { Advice } from '../base/advice.ts';
 import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
 import { clusterDirectories, coveredPaths } from './covered-paths.ts';
 import { findExecutable } from './find-executable.ts';
@@ -123,9 +123,10 @@ export class Toolbox {
     );
     const options = { fix: 'check the disk with "dmesg"' };
     await this.mustRun(command, options).catch((err: unknown) => {
-      // The root filesystem may be damaged. After a failed write, a second attempt would wrongly succeed.
+      // After a failed write, a second attempt would wrongly succeed.
       if (errorMessage(err).includes(': error syncing ') || findExecutable('sync') === undefined) throw err;
-      return mustRun(command[0], command.slice(1), options);
+      // The root filesystem is missing or damaged, and the host's tools may lack the script's options.
+      return mustRun('sync', ['-f', ...trees], options);
     });
   }
 

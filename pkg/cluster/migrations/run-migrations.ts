@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { syncDirectory } from '../../base/files/replace-file.ts';
 import { withChanges } from '../../cluster-model/settings/cluster-spec.ts';
@@ -44,7 +45,7 @@ export async function runMigrations(options: MigrationOptions, initial: ClusterR
     await migrateDisks(sandboxFiles.nodes.pathIn(root), [migration]);
     // After a power cut, the record must not be ahead of the files.
     const beganMs = Date.now();
-    await new Toolbox(stateDirectory).sync(ownedDirectoriesOf(stateDirectory), syncedMs);
+    if (existsSync(root)) await new Toolbox(stateDirectory).sync(ownedDirectoriesOf(stateDirectory), syncedMs);
     await syncDirectory(stateDirectory);
     syncedMs = beganMs;
     const spec = withChanges(record.spec, migration.changedSettings?.(context) ?? {});

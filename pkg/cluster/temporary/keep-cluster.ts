@@ -1,5 +1,6 @@
 import { must } from '../../base/assert.ts';
 import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
+import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
 import type { LocalCluster } from '../cluster.ts';
 import { syncFiles } from '../drivers/namespaces/backend/sandbox-files.ts';
 
@@ -10,6 +11,6 @@ export function keepCluster(cluster: LocalCluster): Promise<void> {
     if (owner === undefined) return;
     await writeRecord(cluster.stateDirectory, record);
     // Nothing else has been synced so far.
-    if (record.spec.driver === 'namespaces') await syncFiles(cluster.stateDirectory);
+    if (sandboxFiles.nodeList.existsIn(sandboxOf(cluster.stateDirectory))) await syncFiles(cluster.stateDirectory);
   });
 }
