@@ -2,7 +2,7 @@
 # Usage: resume.sh [FREEZER-FILE THAW-VALUE]
 #
 # Resumes a paused cluster when standard input closes: thaws its cgroup, or else sends SIGCONT to the PIDs that it has
-# read, children first. Called by pkg/cluster/saved/copy-disks.ts.
+# read, children first. Called by pkg/cluster/saved/pause-sandbox.ts.
 #
 # This is a separate process because it must act even if Node.js is killed while the cluster is paused.
 pids=

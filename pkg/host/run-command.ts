@@ -1,13 +1,16 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
-import { pipeline, type Readable } from 'node:stream';
+import { pipeline } from 'node:stream';
 import type { Advice } from '../base/advice.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
 import { onAbort } from '../base/signals.ts';
 
-type Outputs = Readonly<Record<'stdout' | 'stderr', Readable>>;
+export interface HostCommandOptions extends CommandOptions {
+  /** A file descriptor that gets the command's stdout, which the result then lacks. */
+  readonly output?: number;
+}
 
 /** Returns the exit code that a shell would report for a process that has ended: 128 + n after signal n. */
 export function exitCodeOf({ exitCode, signalCode }: ChildProcess): number {
@@ -21,17 +24,17 @@ export function exitCodeOf({ exitCode, signalCode }: ChildProcess): number {
 export function runCommand(
   program: string,
   args: readonly string[],
-  options: CommandOptions & { readonly interrupt?: AbortSignal | undefined } = {},
+  options: HostCommandOptions & { readonly interrupt?: AbortSignal | undefined } = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
       env: { ...process.env, ...options.env },
       // Node.js implements pipes as sockets. With a socket on stdin, bash assumes a remote shell and sources ~/.bashrc.
-      stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+      stdio: [options.input === undefined ? 'ignore' : 'pipe', options.output ?? 'pipe', 'pipe'],
       // On Windows, a detached process would open its own console.
       detached: options.detached === true && process.platform !== 'win32',
       ...(options.signal && { signal: options.signal }),
-    }) as ChildProcess & Outputs;
+    });
     if (options.interrupt)
       child.once(
         'close',
@@ -39,9 +42,10 @@ export function runCommand(
       );
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
-    child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
-    child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
-    if (options.onLine !== undefined) createInterface({ input: child.stdout }).on('line', options.onLine);
+    child.stdout?.on('data', (chunk: Buffer) => stdout.push(chunk));
+    child.stderr?.on('data', (chunk: Buffer) => stderr.push(chunk));
+    if (options.onLine !== undefined && child.stdout !== null)
+      createInterface({ input: child.stdout }).on('line', options.onLine);
     child.on('error', (cause) => {
       reject(
         new ClusterError('missing-program', `cannot run ${program}: ${cause.message}`, `install ${program}`, { cause }),

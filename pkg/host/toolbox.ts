@@ -3,13 +3,13 @@ import path from 'node:path';
 import { errorMessage } from '../base/errors.ts';
 import { isDisposable } from '../base/files/disposable-files.ts';
 import type { Advice } from '../base/advice.ts';
-import type { CommandOptions, CommandResult } from '../cluster-model/contracts/node.ts';
+import type { CommandResult } from '../cluster-model/contracts/node.ts';
 import { clusterDirectories, coveredPaths } from './covered-paths.ts';
 import { findExecutable } from './find-executable.ts';
 import { hostFailure } from './namespace-checks.ts';
 import { packageDirectory } from './package-directory.ts';
 import { currentRootfs, withOwnLibraries } from './rootfs.ts';
-import { checkResult, runCommand, mustRun } from './run-command.ts';
+import { checkResult, runCommand, mustRun, type HostCommandOptions } from './run-command.ts';
 import { sandboxPid } from './sandbox-process.ts';
 import { withStandardUmask } from './standard-umask.ts';
 import { syncTreesCommand } from './sync-trees.ts';
@@ -100,7 +100,7 @@ export class Toolbox {
 
   /** `prefix` is a command of the host that starts the toolbox. */
   async run(command: readonly string[], options: ToolOptions = {}): Promise<CommandResult> {
-    const start = (wanted: readonly string[], settings?: CommandOptions): Promise<CommandResult> => {
+    const start = (wanted: readonly string[], settings?: HostCommandOptions): Promise<CommandResult> => {
       const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(wanted)];
       return runCommand(program, args, settings);
     };
@@ -141,7 +141,7 @@ export class Toolbox {
   }
 }
 
-export interface ToolOptions extends CommandOptions {
+export interface ToolOptions extends HostCommandOptions {
   readonly fix?: Advice;
   readonly prefix?: readonly string[];
 }

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { allRanges, rangesOf } from '../../pkg/cluster-model/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
 import { sweepCgroups } from '../../pkg/host/cgroups.ts';
-import { whilePaused } from '../../pkg/cluster/saved/copy-disks.ts';
+import { whilePaused } from '../../pkg/cluster/saved/pause-sandbox.ts';
 import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';
 import { openNodeResolver } from '../../pkg/host-network/uplink/node-resolver.ts';

@@ -1,4 +1,5 @@
 // The programs that the drivers run: in the toolbox, in the sandbox, on a node, or through Vagrant.
+import { writeSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { create, extract } from 'tar';
@@ -137,7 +138,8 @@ export class SimulatedPrograms {
   #runOnHost(call: ProgramCall): ProgramResult | Promise<ProgramResult> {
     const { files } = this.#host;
     const { argv, input } = call;
-    if (argv.includes('tar') || argv.includes('xargs')) return this.#copyDisks(call);
+    if (argv.includes('tar')) return this.#runTar(call);
+    if (argv.includes('du')) return { stdout: '102400\ttotal\n' };
     if (argv.some((word) => word.endsWith('/docker-buildx'))) return this.#buildx(argv);
     switch (argv[0]) {
       case 'cp':
@@ -151,8 +153,6 @@ export class SimulatedPrograms {
         // This script unpacks Debian packages.
         files.makeDirectory(`${argv.at(-1)}/usr`);
         return {};
-      case 'du':
-        return { stdout: '100\t.' };
       case 'zstd':
         return input.then((stdout) => ({ stdout }));
       case 'slirp4netns':
@@ -169,18 +169,16 @@ export class SimulatedPrograms {
     }
   }
 
-  async #copyDisks({ argv, input }: ProgramCall): Promise<ProgramResult> {
-    const { files } = this.#host;
-    const cwd = flagValue(argv, '-C') || flagValue(argv, '--chdir');
-    if (argv.includes('xargs')) {
-      const names = files.read(flagValue(argv, '--arg-file')).split('\0').filter(Boolean);
-      for (const name of names)
-        files.copy(path.join(cwd, name), path.join(flagValue(argv, '--target-directory'), name));
-    } else if (argv.at(-1) === 'nodes') {
-      create({ cwd, file: flagValue(argv, '--file'), sync: true, portable: true }, ['nodes']);
-    } else {
-      extract({ cwd, sync: true, preserveOwner: false }).end(await input);
+  async #runTar({ argv, input, stdio }: ProgramCall): Promise<ProgramResult> {
+    if (argv.includes('--extract')) {
+      extract({ cwd: flagValue(argv, '-C'), sync: true, preserveOwner: false }).end(await input);
+      return {};
     }
+    const listFile = flagValue(argv.toReversed(), '--files-from');
+    const names = this.#host.files.read(listFile).split('\0').filter(Boolean);
+    const filter = (name: string): boolean => !argv.includes(`--exclude=${name}`);
+    const archive = create({ cwd: flagValue(argv, '--chdir'), sync: true, portable: true, filter }, names);
+    writeSync(Number(stdio?.[1]), archive.read() ?? Buffer.alloc(0));
     return {};
   }
 

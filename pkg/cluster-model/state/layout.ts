@@ -83,7 +83,7 @@ export const sandboxFiles = {
   runtime: new StoredFile('runtime', formats.runtimeFormat),
   /** The snapshot that the cluster was restored from. */
   saved: new StoredPath('saved'),
-  /** The copy of the disks that a save or a fork packs. */
+  /** The snapshot that a save or a fork is writing. */
   saving: new StoredPath('saving'),
   /** The builds that have lost their tags, but that pods still need. */
   replacedImages: new StoredPath('replaced-images'),

@@ -10,6 +10,7 @@ import { isAtOrBelow, mountsOfNode, type HostMount } from '../../cluster-model/c
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import { removePath } from '../../host/removal.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
+import { nodeDirectory } from '../../cluster-model/state/layout.ts';
 import { kindVolumes, pathOnDisk } from '../../cluster-model/state/node-disk.ts';
 
 export function holdsVolumes({ nodePath, readOnly }: HostMount): boolean {
@@ -17,46 +18,39 @@ export function holdsVolumes({ nodePath, readOnly }: HostMount): boolean {
   return !readOnly && [claimDirectoriesRoot, kindVolumes.mountPoint].some((root) => isAtOrBelow(root, mountPoint));
 }
 
-/** Adds mounted volumes to `disks`, a copy of the disks of these nodes. */
-export class MountedVolumes {
-  readonly #disks: string;
-  readonly #copies: readonly { readonly source: string; readonly target: string }[];
-  constructor(mounts: readonly HostMount[], nodeNames: readonly string[], disks: string) {
-    this.#disks = disks;
-    this.#copies = nodeNames.flatMap((name) =>
-      mountsOfNode(mounts.filter(holdsVolumes), name).map(({ hostPath, nodePath }) => ({
-        source: hostPath,
-        target: pathOnDisk(path.join(disks, name), nodePath === kindVolumes.mountPoint ? kindVolumes.source : nodePath),
-      })),
-    );
-  }
+/** On the host, a link of the node would lead to the host's files. */
+function requirePlainParent(root: string, entry: string): void {
+  const parent = path.dirname(entry);
+  if (lstatSync(path.join(root, parent), { throwIfNoEntry: false })?.isSymbolicLink() !== true) return;
+  const problem = `cannot copy the volumes: ${parent.slice(parent.indexOf('/') + 1)} is a symbolic link`;
+  throw new ClusterError('bad-file', problem, 'replace it with a directory on that node');
+}
 
-  #stagedPath(index: number): string {
-    return `${this.#disks}.mount-${index}`;
-  }
-
-  /** Call this while the cluster is paused. */
-  async stage(): Promise<void> {
-    for (const [index, { source }] of this.#copies.entries()) {
-      const cp = ['cp', '--archive', '--sparse=always', '--reflink=auto', '-T'];
-      const fix = `check that the disk has room for ${source}, and that you own its files`;
-      await toolboxFor(this.#disks).mustRun([...cp, `/.host${source}`, this.#stagedPath(index)], { fix });
-    }
-  }
-
-  /** Call this when `disks` is complete. The copies replace their mount points. */
-  async install(): Promise<void> {
-    const toolbox = toolboxFor(this.#disks);
-    for (const [index, { target }] of this.#copies.entries()) {
-      const parent = path.dirname(target);
-      // On the host, a link of the node would lead to the host's files.
-      if (lstatSync(parent, { throwIfNoEntry: false })?.isSymbolicLink() === true) {
-        const problem = `cannot copy the volumes: ${path.relative(this.#disks, parent)} is a symbolic link`;
-        throw new ClusterError('bad-file', problem, 'replace it with a directory on that node');
-      }
+/**
+ * Copies the mounted volumes to the place below `directory` that their mount points have below `root`. Returns those
+ * relative paths, without any that are inside another. Call this while the cluster is paused.
+ */
+export async function copyMountedVolumes(
+  mounts: readonly HostMount[],
+  nodeNames: readonly string[],
+  root: string,
+  directory: string,
+): Promise<readonly string[]> {
+  const toolbox = toolboxFor(root);
+  const entries = new Set<string>();
+  for (const name of nodeNames) {
+    for (const { hostPath, nodePath } of mountsOfNode(mounts.filter(holdsVolumes), name)) {
+      const mountPoint = nodePath === kindVolumes.mountPoint ? kindVolumes.source : nodePath;
+      const target = path.resolve(pathOnDisk(nodeDirectory(directory, name), mountPoint));
+      const entry = path.relative(directory, target);
+      requirePlainParent(root, entry);
+      requirePlainParent(directory, entry);
       await removePath(target);
-      await toolbox.mustRun(['mkdir', '-p', parent]);
-      await toolbox.mustRun(['mv', '-T', this.#stagedPath(index), target]);
+      await toolbox.mustRun(['mkdir', '-p', path.dirname(target)]);
+      const cp = ['cp', '--archive', '--sparse=always', '--reflink=auto', '-T', `/.host${hostPath}`, target];
+      await toolbox.mustRun(cp, { fix: `check that the disk has room for ${hostPath}, and that you own its files` });
+      entries.add(entry);
     }
   }
+  return [...entries].filter((entry) => ![...entries].some((other) => other !== entry && isAtOrBelow(entry, other)));
 }

@@ -26,12 +26,22 @@ import { removeInBackground, removePath, requireUnmounted } from '../../host/rem
 import { reportFullDisk, requireSpace } from '../../cluster-model/state/disk-full.ts';
 import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
 import { isUsedByHost, pathOnDisk } from '../../cluster-model/state/node-disk.ts';
-import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
+import { extractClusterFile, moveClusterDirectory } from '../../snapshot/cluster-directory.ts';
 import { pathExists } from '../../cluster-model/state/stored-file.ts';
 import { withKeptCa } from './keep-ca.ts';
+import type { ClusterCopy } from './save-cluster.ts';
 
 /** Brings the disks in a directory, which any release may have saved, to the current layout. */
 export type MigrateDisks = (nodes: string) => Promise<void>;
+
+interface Snapshot {
+  /** The name to use in errors. */
+  readonly name: string;
+  readonly manifest: ClusterManifest;
+  /** Puts `manifest.json`, `images` and `disks` into an empty directory. */
+  readonly provide: (directory: string) => Promise<void>;
+  readonly migrate?: MigrateDisks | undefined;
+}
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
 function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
@@ -90,6 +100,31 @@ export async function openCluster(
   migrate?: MigrateDisks,
 ): Promise<boolean> {
   const manifest = await readManifest(file);
+  const provide = async (saved: string): Promise<void> => {
+    await requireSpace(sandboxOf(stateDirectory), (await stat(file)).size + manifest.diskBytes);
+    await extractClusterFile(file, saved);
+  };
+  return openSnapshot({ name: file, manifest, provide, migrate }, stateDirectory, hostPort, progress);
+}
+
+/** Like `openCluster`, for the copy of a running cluster. It takes the copy's files. */
+export async function openCopy(
+  { folder, manifest }: ClusterCopy,
+  stateDirectory: string,
+  hostPort: number,
+  progress: Progress,
+): Promise<void> {
+  const provide = (saved: string): Promise<void> => moveClusterDirectory(folder, saved);
+  await openSnapshot({ name: folder, manifest, provide }, stateDirectory, hostPort, progress);
+}
+
+async function openSnapshot(
+  snapshot: Snapshot,
+  stateDirectory: string,
+  hostPort: number,
+  progress: Progress,
+): Promise<boolean> {
+  const { manifest } = snapshot;
   const root = sandboxOf(stateDirectory);
   await claimDirectories(stateDirectory, 'sandbox');
   if (sandboxFiles.nodeList.existsIn(root)) {
@@ -104,7 +139,7 @@ export async function openCluster(
   await sandboxFiles.hostPort.write(root, hostPort);
   makePrivate(root);
   await progress.phase('snapshot extracted', () =>
-    withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest, migrate))),
+    withClusterErrors(() => reportFullDisk(root, unpack(snapshot, root))),
   );
   return true;
 }
@@ -155,15 +190,14 @@ export async function finishReset(root: string): Promise<void> {
     await rename(`${nodes}.new`, nodes);
 }
 
-async function unpack(file: string, root: string, manifest: ClusterManifest, migrate?: MigrateDisks): Promise<void> {
+async function unpack({ name, manifest, provide, migrate }: Snapshot, root: string): Promise<void> {
   const saved = sandboxFiles.saved.pathIn(root);
   const nodes = sandboxFiles.nodes.pathIn(root);
   for (const left of [saved, nodes, `${nodes}.new`]) await removePath(left);
-  await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
   try {
     await mkdir(saved, { mode: 0o700 });
-    await extractClusterFile(file, saved);
-    await unpackDisks(root, manifest, file, migrate);
+    await provide(saved);
+    await unpackDisks(root, manifest, name, migrate);
     await adoptSavedImages(imagePlaces(path.dirname(root)));
     await rename(`${nodes}.new`, nodes);
   } catch (err) {

@@ -6,7 +6,7 @@ import { freezeCgroup, freezerOf, thawCgroup, waitUntilPaused } from '../../../h
 import { childPids, signalProcess } from '../../../host/proc.ts';
 import { enclosingCgroup, hostPidOfNode, sandboxCgroup } from '../../../host/sandbox-process.ts';
 import { writeStateFile } from './boot.ts';
-import { stopDescendants } from '../../saved/copy-disks.ts';
+import { stopDescendants } from '../../saved/pause-sandbox.ts';
 
 /** The PID 1 of the sandbox, and that of the node in the sandbox's PID namespace. */
 type NodePids = readonly [sandbox: number, node: number];

@@ -1,4 +1,5 @@
 import { existsSync, rmSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import { ensureImages } from '../../../modes/bootstrap.ts';
 import { savedMounts } from '../host-mounts.ts';
@@ -8,10 +9,11 @@ import { readReplacedBuilds } from '../../../../images/retention/replaced-builds
 import { isRoot } from '../../../../host/user-namespace.ts';
 import { currentRootfs } from '../../../../host/rootfs.ts';
 import { settingsWith } from '../../../../cluster-model/settings/cluster-spec.ts';
-import { openCluster, openedManifest, type MigrateDisks } from '../../../saved/open-cluster.ts';
-import { partialName } from '../../../../snapshot/cluster-directory.ts';
-import { copyCluster, packCopy, type ClusterCopy } from '../../../saved/save-cluster.ts';
+import { openCluster, openCopy, openedManifest, type MigrateDisks } from '../../../saved/open-cluster.ts';
+import { manifestRoomBytes, partialName, writeClusterFile } from '../../../../snapshot/cluster-directory.ts';
+import { copyCluster, type ClusterCopy } from '../../../saved/save-cluster.ts';
 import { sandboxFiles, sandboxOf, cacheOf } from '../../../../cluster-model/state/layout.ts';
+import { reportFullDisk } from '../../../../cluster-model/state/disk-full.ts';
 import { cloneCache } from './clone-cache.ts';
 import type { NamespacesOptions } from './options.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
@@ -19,7 +21,11 @@ import type { SaveResult } from '../../backend.ts';
 import { removePath, removePathSync } from '../../../../host/removal.ts';
 
 /** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
-async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) => Promise<T>): Promise<T> {
+async function withCopy<T>(
+  cluster: NamespacesOptions,
+  disksOffset: number,
+  use: (copy: ClusterCopy) => Promise<T>,
+): Promise<T> {
   const { stateDirectory, driver, progress } = cluster;
   const nodes = driver.nodes();
   await cluster.mode.objectsInMemory?.flush();
@@ -33,6 +39,7 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
       quick: driver.quick,
       fastTimers: cluster.spec.fastTimers,
       mounts: savedMounts(sandboxOf(stateDirectory)),
+      disksOffset,
     };
     const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
     const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
@@ -43,10 +50,12 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
 }
 
 export function saveCluster(cluster: NamespacesOptions, file: string): Promise<SaveResult> {
-  return withCopy(cluster, async (copy) => ({
-    bytes: await packCopy(copy, file, cluster.progress),
-    pausedMs: copy.pausedMs,
-  }));
+  return withCopy(cluster, manifestRoomBytes, async ({ folder, pausedMs }) => {
+    await cluster.progress.phase('file written', () =>
+      reportFullDisk(path.dirname(file), writeClusterFile(folder, file)),
+    );
+    return { bytes: (await stat(file)).size, pausedMs };
+  });
 }
 
 /** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
@@ -57,12 +66,10 @@ export function discardSave(stateDirectory: string, file: string): void {
 
 /** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */
 export function copyIntoFork(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
-  return withCopy(source, async (copy) => {
-    const file = path.join(copy.folder, 'fork.tar');
+  return withCopy(source, 0, async (copy) => {
     const cache = cacheOf(target.stateDirectory);
-    await packCopy(copy, file, source.progress);
     if (!existsSync(cache)) await cloneCache(source.stateDirectory, cache);
-    await restoreCluster({ ...target, hasImages: true }, file);
+    await openCopy(copy, target.stateDirectory, target.driver.hostPort, target.progress);
   });
 }
 

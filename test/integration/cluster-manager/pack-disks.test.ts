@@ -1,13 +1,14 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, statSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { rangesOf } from '../../../pkg/cluster-model/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../../pkg/cluster/drivers/namespaces/boot.ts';
 import { addToSandboxCgroup, freezerOf } from '../../../pkg/host/cgroups.ts';
-import { copyDisks } from '../../../pkg/cluster/saved/copy-disks.ts';
+import { packDisks } from '../../../pkg/cluster/saved/pack-disks.ts';
+import { whilePaused } from '../../../pkg/cluster/saved/pause-sandbox.ts';
 import { installScripts } from '../../../pkg/cluster/drivers/namespaces/node-programs.ts';
 import { poll } from '../../../pkg/host/poll.ts';
 import { sandboxCgroup, sandboxPathsOf } from '../../../pkg/host/sandbox-process.ts';
@@ -35,7 +36,12 @@ testWith(
     addToSandboxCgroup(cgroup, writer.pid ?? 0);
     for (const copy of ['1', '2', '3'].map((name) => path.join(state, name))) {
       expect(await isWriting()).toBe(true);
-      await copyDisks(paths, copy);
+      mkdirSync(copy);
+      const output = openSync(`${copy}.tar.gz`, 'w');
+      const request = { root: paths.root, scratch: copy, output, compressor: 'gzip' };
+      const { changes } = await whilePaused(paths, () => packDisks(request)).finally(() => closeSync(output));
+      expect(changes).toEqual([]);
+      execFileSync('tar', ['-C', copy, '--strip-components=1', '-xzf', `${copy}.tar.gz`]);
       expect(size(copy, 'b')).toBeGreaterThan(0);
       expect([0, 1]).toContain(size(copy, 'a') - size(copy, 'b'));
     }

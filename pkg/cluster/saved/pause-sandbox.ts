@@ -1,17 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, existsSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { extractTar, tarCreateFlags } from '../../base/archive/extract-tar.ts';
 import { notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
 import { freezeCgroup, freezerOf, waitUntilPaused } from '../../host/cgroups.ts';
 import { childPids, processState, signalProcess } from '../../host/proc.ts';
 import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
-import { removePath } from '../../host/removal.ts';
-import { sandboxFiles } from '../../cluster-model/state/layout.ts';
-import { persistentPaths } from '../../cluster-model/state/node-disk.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 
@@ -55,36 +49,4 @@ export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promi
     resumer.stdin.end();
     await exited;
   }
-}
-
-/**
- * Copies the nodes' disks, as they are at one instant, to the new directory `target`. Returns for how many milliseconds
- * the cluster was paused. `copyMore` runs during the same pause.
- */
-export async function copyDisks(paths: Paths, target: string, copyMore?: () => Promise<void>): Promise<number> {
-  const toolbox = toolboxFor(paths.root);
-  const nodes = sandboxFiles.nodes.pathIn(paths.root);
-  const listFile = `${target}.list`;
-  const archive = `${target}.tar`;
-  await mkdir(target);
-  const start = performance.now();
-  const isCopied = await whilePaused(paths, async () => {
-    await copyMore?.();
-    const names = persistentPaths(nodes).map((name) => `${name}\0`);
-    await writeFile(listFile, names.join(''), 'latin1');
-    const inNodes = ['env', `--chdir=${nodes}`, 'LC_ALL=C'];
-    const cp = ['cp', '--archive', '--parents', '--sparse=always', '--reflink=auto', `--target-directory=${target}`];
-    if ((await toolbox.run([...inNodes, 'xargs', '--null', `--arg-file=${listFile}`, ...cp])).code === 0) return true;
-    // cp fails on the very deep trees that pods can create. tar copes with those, and reports any other problem.
-    await removePath(target);
-    await toolbox.mustRun([...inNodes, 'tar', ...tarCreateFlags, `--file=${archive}`, '--null', '-T', listFile]);
-    return false;
-  });
-  const pausedMs = Math.round(performance.now() - start);
-  if (!isCopied) {
-    await mkdir(target);
-    await extractTar(createReadStream(archive), target, { wrap: (command) => toolbox.command(command) });
-  }
-  for (const file of [listFile, archive]) await rm(file, { force: true });
-  return pausedMs;
 }
