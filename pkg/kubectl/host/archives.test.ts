@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { Header, type HeaderData } from 'tar';
@@ -34,6 +34,24 @@ test('a single file is copied to the target path', async () => {
   writeFileSync(path.join(directoryPath, '@f'), 'text');
   expect(await copy('@f', 'g', 'tmp/new')).toEqual([]);
   expect(readFileSync(path.join(directoryPath, 'g'), 'utf8')).toBe('text');
+});
+
+test('hard links, long names and files of several chunks arrive whole', async () => {
+  const longName = `${'é'.repeat(100)}.bin`;
+  const content = Buffer.alloc(700_001, 'abcdefg');
+  mkdirSync(path.join(directoryPath, 'a'));
+  writeFileSync(path.join(directoryPath, 'a', longName), content);
+  linkSync(path.join(directoryPath, 'a', longName), path.join(directoryPath, 'a/second'));
+  expect(await copy('a', 'b', 'tmp/new')).toEqual([]);
+  expect(readFileSync(path.join(directoryPath, 'b', longName)).equals(content)).toBe(true);
+  expect(readFileSync(path.join(directoryPath, 'b/second')).equals(content)).toBe(true);
+});
+
+test('many small files share a chunk, because each chunk becomes a message', async () => {
+  for (let index = 0; index < 100; index++) writeFileSync(path.join(directoryPath, `${index}`), 'text');
+  const sizes: number[] = [];
+  for await (const chunk of archives.pack(directoryPath, 'all') ?? []) sizes.push(chunk.length);
+  expect(sizes).toEqual([512 * (1 + 2 * 100 + 2)]);
 });
 
 test('an archive with unexpected names is rejected, and a missing file has no archive', async () => {

@@ -1,33 +1,18 @@
 import { closeSync, constants, lstatSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { create, Parser, type ReadEntry } from 'tar';
+import { Parser, type ReadEntry } from 'tar';
 import { quoteAsGo } from '../../api/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { Failure } from '../failure.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Archives, ArchiveExtractor } from '../terminal.ts';
-
-/** Each chunk becomes one message. The library's default is 16 MiB. */
-const readBytesMax = 256 * 1024;
+import { packFiles } from './pack-files.ts';
 
 /** Packs and extracts local files as tar archives, for `kubectl cp`. */
 export const archives: Archives = {
   pack: (file, name) => {
     if (lstatSync(file, { throwIfNoEntry: false }) === undefined) return undefined;
-    const source = path.resolve(file);
-    const base = path.basename(source);
-    return create(
-      {
-        cwd: path.dirname(source),
-        portable: false,
-        maxReadSize: readBytesMax,
-        onWriteEntry: (entry) => {
-          entry.path = name + entry.path.replace(/^\.\//, '').slice(base.length);
-        },
-      },
-      // Without the ./ prefix, tar would treat a name that starts with @ as an archive to include.
-      [`./${base}`],
-    );
+    return packFiles(path.resolve(file), name);
   },
   unpack: (target, prefix, warn) => new FileWriter(path.resolve(target), prefix, warn),
 };
