@@ -52,3 +52,8 @@ test('a later V8 keeps its flags', () => {
   deferOptimization('kube-apiserver', '12.4');
   expect(flags).toEqual([]);
 });
+
+test('kubectl keeps the defaults', () => {
+  deferOptimization('kubectl', '11.3');
+  expect(flags).toEqual([]);
+});

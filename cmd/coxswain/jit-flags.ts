@@ -48,7 +48,8 @@ export function hasInterruptBudget(v8Version: string): boolean {
 }
 
 export function deferOptimization(program: string | undefined, v8Version = process.versions.v8): void {
-  if (!hasInterruptBudget(v8Version)) return;
+  // kubectl either exits before anything is optimized, or spends its time in a parser or a stream.
+  if (!hasInterruptBudget(v8Version) || program === 'kubectl') return;
   const { budgetBytes, checkMs, isOver } = largePrograms.includes(program ?? '') ? untilBusy : untilStarted;
   setFlagsFromString(`--interrupt-budget=${budgetBytes}`);
   // With few live objects, waking other threads costs more than they save.

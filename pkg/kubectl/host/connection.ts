@@ -17,7 +17,6 @@ import type { MessageSocket, RequestSettings } from '../terminal.ts';
 import { type PluginPolicy, withExecCredential } from './exec-credential.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
 import { parseProxyUrl, proxyAgent } from './proxy-agent.ts';
-import { openWebSocket } from './web-socket.ts';
 
 const directAgent = verifyingAgent({ keepAlive: true, timeout: 5000 });
 
@@ -217,8 +216,9 @@ export class LazyTransport implements Transport {
     return attempt(() => this.#choose().server);
   }
 
-  openSocket(path: string, protocol: string, signal: AbortSignal): Promise<MessageSocket> {
+  async openSocket(path: string, protocol: string, signal: AbortSignal): Promise<MessageSocket> {
     const { config, credentials, agent } = this.#open();
+    const { openWebSocket } = await import('./web-socket.ts');
     return openWebSocket({ config, credentials, agent, path, protocol, headers: this.#settings.headers }, signal);
   }
 
