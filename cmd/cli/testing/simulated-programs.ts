@@ -1,5 +1,5 @@
 // The programs that the drivers run: in the toolbox, in the sandbox, on a node, or through Vagrant.
-import { writeSync } from 'node:fs';
+import { readFileSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { create, extract } from 'tar';
@@ -154,7 +154,7 @@ export class SimulatedPrograms {
         files.makeDirectory(`${argv.at(-1)}/usr`);
         return {};
       case 'zstd':
-        return input.then((stdout) => ({ stdout }));
+        return { stdout: readFileSync(argv.at(-1) ?? '') };
       case 'slirp4netns':
         this.kernel.addProcess(simulatedChildPid, argv);
         return { isDaemon: true };

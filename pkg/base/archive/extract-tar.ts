@@ -3,7 +3,14 @@ import { readdir, unlink } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { joinChunks } from './join-chunks.ts';
 import { filterTar, shortcutPrefix, type TarRules } from './tar-filter.ts';
+import { tarBlockBytes } from './tar-header.ts';
+
+const recordBytes = 128 * 1024;
+
+/** By default, tar needs a system call for every 10 KiB. An archive that it creates is padded to a whole record. */
+export const tarRecordFlag = `--blocking-factor=${recordBytes / tarBlockBytes}`;
 
 /** Arguments of GNU tar for an archive that `extractTar` restores in full. */
 export const tarCreateFlags: readonly string[] = [
@@ -79,13 +86,13 @@ export async function extractTar(
   directory: string,
   { wrap = (command) => command, signal, ...rules }: ExtractOptions = {},
 ): Promise<void> {
-  const tar = start(wrap(['tar', '-C', directory, ...tarExtractFlags]), signal);
+  const tar = start(wrap(['tar', '-C', directory, ...tarExtractFlags, tarRecordFlag]), signal);
   tar.stdout.resume();
   const chunks = source[Symbol.asyncIterator]();
   let rejection: { readonly error: unknown } | undefined;
   async function* checked(): AsyncGenerator<Buffer> {
     try {
-      yield* filterTar({ [Symbol.asyncIterator]: () => chunks }, rules);
+      yield* joinChunks(filterTar({ [Symbol.asyncIterator]: () => chunks }, rules), recordBytes);
     } catch (error) {
       rejection = { error };
     }

@@ -1,4 +1,3 @@
-import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { advice, coxswain, setting } from '../../base/advice.ts';
@@ -233,7 +232,7 @@ async function unpackDisks(
   const wrap = (command: readonly string[]): readonly string[] => toolboxFor(root).command(command);
   async function* unpacked(): AsyncGenerator<Buffer> {
     try {
-      yield* outputOf(wrap([compression, '-dc']), createReadStream(disks));
+      yield* outputOf(wrap([compression, '-dc', disks]));
     } catch (cause) {
       if (isNotFound(cause))
         throw new ClusterError(

@@ -1,7 +1,7 @@
 /** Writes the nodes' disks as one compressed tar stream, straight from the directories that the nodes use. */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
+import { tarCreateFlags, tarRecordFlag } from '../../base/archive/extract-tar.ts';
 import type { CommandResult } from '../../cluster-model/contracts/node.ts';
 import { sandboxFiles } from '../../cluster-model/state/layout.ts';
 import { persistentPaths } from '../../cluster-model/state/node-disk.ts';
@@ -30,8 +30,6 @@ export interface PackedDisks {
   readonly changes: readonly string[];
 }
 
-/** tar's default record of 10 KiB would need a system call for each. */
-const recordBlocks = 256;
 const changeWarning = /^tar: .*: (file changed as we read it|File removed before we read it|File shrank by .*)$/;
 
 /** Returns tar's warnings if it has written a complete archive, but files changed meanwhile. Throws for any failure. */
@@ -74,7 +72,7 @@ export async function packDisks(request: PackRequest): Promise<PackedDisks> {
     `--files-from=${pathList}`,
   ];
   const tar = [
-    ...['tar', ...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', `--blocking-factor=${recordBlocks}`],
+    ...['tar', ...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', tarRecordFlag],
     ...[`--use-compress-program=${compressor}`, '--file=-', ...selection],
   ];
   const sizeList = await writeList('sizes.list', [

@@ -6,6 +6,7 @@ import { closeSync, lstatSync, openSync, readdirSync, readlinkSync, readSync, ty
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Header, Pax, type HeaderData } from 'tar';
+import { joinChunks } from '../../base/archive/join-chunks.ts';
 import { tarBlockBytes, tarEnd, tarPadding } from '../../base/archive/tar-header.ts';
 
 /** Each chunk becomes one message. */
@@ -54,18 +55,15 @@ function* entryBlocks(file: string, name: string): Generator<Buffer> {
   }
 }
 
+function* archiveBlocks(file: string, name: string): Generator<Buffer> {
+  yield* entryBlocks(file, name);
+  yield tarEnd();
+}
+
 /** Yields a tar archive that has a file or a directory under `name`. */
 export async function* packFiles(file: string, name: string): AsyncGenerator<Buffer> {
-  const blocks: Buffer[] = [];
-  let bytes = 0;
-  for (const block of entryBlocks(file, name)) {
-    blocks.push(block);
-    bytes += block.length;
-    if (bytes < chunkBytes) continue;
-    yield blocks.length === 1 ? block : Buffer.concat(blocks);
-    blocks.length = 0;
-    bytes = 0;
+  for await (const chunk of joinChunks(archiveBlocks(file, name), chunkBytes)) {
+    yield chunk;
     await nextTurn();
   }
-  yield Buffer.concat([...blocks, tarEnd()]);
 }
