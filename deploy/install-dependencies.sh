@@ -33,7 +33,7 @@ tests=(
 )
 # Only "make test-all" and the benchmarks need these.
 [ "$scope" = --test ] || tests+=(
-  dnsperf=dnsperf debootstrap=/usr/sbin/debootstrap libfaketime="$libraries/faketime/libfaketimeMT.so.1"
+  debootstrap=/usr/sbin/debootstrap libfaketime="$libraries/faketime/libfaketimeMT.so.1"
   python3-httpx=/usr/lib/python3/dist-packages/httpx/__init__.py python3-h2=/usr/lib/python3/dist-packages/h2/__init__.py
   default-jre-headless=java ecj=ecj libokhttp-java=/usr/share/java/okhttp.jar libgoogle-gson-java=/usr/share/java/gson.jar
   chromium-headless-shell=chromium-headless-shell firefox-esr=firefox-esr

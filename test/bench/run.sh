@@ -21,8 +21,7 @@ case $name in
     ;;
   images) make --no-print-directory images ;;
   nodes) tsx=(node --max-old-space-size=8192 --import tsx) ;;
-  proxy) tsx=(unshare --net "${tsx[@]}") ;;
-  suite) deploy/fetch-clients.sh ;;
+  suite | wide) deploy/fetch-clients.sh ;;
   testing) export TESTCONTAINERS_RYUK_DISABLED=true ;;
 esac
 

@@ -80,13 +80,13 @@ export class OrdinaryUser {
     renameSync(partial, checkoutCache);
   }
 
-  /** Gives the user the nodes of this checkout, if it has some. They would take minutes to build again. */
-  async takeBuild(): Promise<void> {
-    if (!existsSync(checkoutCache)) return;
+  /** Gives the user the nodes of a checkout, if it has some. They would take minutes to build again. */
+  async takeBuild(source = checkoutCache): Promise<void> {
+    if (!existsSync(source)) return;
     const cache = path.join(this.home, 'cache');
     const images = path.join(cache, 'coxswain/images');
     mkdirSync(images, { recursive: true, mode: 0o700 });
-    await copyBuild(checkoutCache, images);
+    await copyBuild(source, images);
     const owner = (await this.run(['sh', '-c', 'echo "$(id -u):$(id -g)"'])).trim();
     await mustRun('chown', ['-hR', owner, cache]);
   }

@@ -95,66 +95,7 @@ export function patchPods(target: Target, clients: number, from: number, count: 
     }),
   );
 }
-export function deletePods(target: Target, clients: number, from: number, count: number): Promise<Measurement> {
-  return calls(target, clients, count, (connection, n) =>
-    connection.request({ method: 'DELETE', path: `${pods}/p${String(from + n)}?gracePeriodSeconds=0` }),
-  );
-}
 /** Lists pods, two requests at a time, like several informers that start together. */
 export function listPods(target: Target, accept: string, count: number): Promise<Measurement> {
   return calls(target, 2, count, (connection) => connection.request({ path: `${pods}?resourceVersion=0`, accept }));
-}
-
-/**
- * Changes one ConfigMap `events` times while `watchers` watches on forty connections observe it. `perSecond` counts
- * deliveries.
- */
-export async function watchFanOut(target: Target, watchers: number, events: number): Promise<Measurement> {
-  const connections = Array.from({ length: 40 }, () => new ApiConnection(target.port, target.caFile, target.token));
-  let delivered = 0;
-  const newline = 10;
-  const count = (chunk: Buffer): void => {
-    for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, at + 1)) delivered++;
-  };
-  const writer = new ApiConnection(target.port, target.caFile, target.token);
-  const { text } = await writer.request({
-    method: 'POST',
-    path: '/api/v1/namespaces/kube-public/configmaps',
-    body: JSON.stringify({ metadata: { name: 'fan' }, data: { n: '0' } }),
-    keep: true,
-  });
-  const { resourceVersion } = (JSON.parse(text) as { readonly metadata: { readonly resourceVersion: string } })
-    .metadata;
-  const path = `/api/v1/namespaces/kube-public/configmaps?watch=1&fieldSelector=metadata.name%3Dfan&resourceVersion=${resourceVersion}`;
-  await Promise.all(
-    Array.from({ length: watchers }, (_, i) =>
-      (connections[i % connections.length] as ApiConnection).watch(path, count),
-    ),
-  );
-  const latencies: number[] = [];
-  const startMs = performance.now();
-  const inFlightMax = 20;
-  for (let n = 1; n <= events; n++) {
-    const beganMs = performance.now();
-    await writer.request({
-      method: 'PATCH',
-      path: '/api/v1/namespaces/kube-public/configmaps/fan',
-      type: 'application/merge-patch+json',
-      body: `{"data":{"n":"${String(n)}"}}`,
-    });
-    while (delivered < (n - inFlightMax) * watchers)
-      await new Promise((resolve) => {
-        setImmediate(resolve);
-      });
-    latencies.push(performance.now() - beganMs);
-  }
-  while (delivered < events * watchers)
-    await new Promise((resolve) => {
-      setImmediate(resolve);
-    });
-  const elapsedMs = performance.now() - startMs;
-  for (const connection of connections) connection.close();
-  await writer.request({ method: 'DELETE', path: '/api/v1/namespaces/kube-public/configmaps/fan' });
-  writer.close();
-  return { ...figures(latencies, elapsedMs), perSecond: delivered / (elapsedMs / 1000) };
 }

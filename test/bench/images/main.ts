@@ -1,8 +1,7 @@
 /**
  * Measures how long a load takes and how much disk space it needs, the first time and after a change of 1 MB. Needs
- * root. CHECKOUT names another built checkout, which is measured in turn with this one. So is kind's method, which
- * imports the whole archive on each node. With DOCKER_HOST, it also loads from that engine. The parts `edit`, `cache`
- * and `prune` measure the builds of a Node.js application.
+ * root. CHECKOUT names another built checkout, which is measured in turn with this one. With DOCKER_HOST, it also loads
+ * from that engine. The parts `edit`, `cache` and `prune` measure the builds of a Node.js application.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -16,8 +15,7 @@ import { measureEdits } from './edit-loop.ts';
 import { appName, SampleApp } from './sample-app.ts';
 
 const { CHECKOUT, DOCKER_HOST, WORKERS = '2', IMAGE_MB = '400', REBUILDS = '50', BENCH_ROUNDS = '3' } = process.env;
-const parts = (process.env['ONLY'] ?? 'load,kind,rebuilds,edit,cache,prune').split(',');
-const nodes = ['m-k8s', ...Array.from({ length: Number(WORKERS) }, (_, index) => `w${index + 1}-k8s`)];
+const parts = (process.env['ONLY'] ?? 'load,rebuilds,edit,cache,prune').split(',');
 const directory = mkdtempSync('/var/tmp/bench-images-');
 
 /** The disk first writes what the preparation has left, which would otherwise count. */
@@ -106,12 +104,6 @@ async function measureLoads(cluster: MeasuredCluster, app: SampleApp): Promise<F
   };
 }
 
-function measureKindMethod(cluster: MeasuredCluster, app: SampleApp): Promise<Figures> {
-  const command = ['ctr', '--namespace=k8s.io', 'images', 'import', '--all-platforms', '--digests', '-'];
-  const importOn = (node: string): Promise<void> => cluster.run(['shell', node, '--', ...command], {}, app.archive);
-  return measureArchive(cluster, app, () => Promise.all(nodes.map(importOn)));
-}
-
 async function measureRebuilds(cluster: MeasuredCluster, app: SampleApp): Promise<Figures> {
   const snapshot = path.join(directory, 'snapshot.tar');
   const emptyMegabytes = await cluster.diskSpace();
@@ -154,9 +146,6 @@ async function main(): Promise<void> {
   };
   if (parts.includes('load')) {
     await compare('the loads', withApp(measureLoads));
-  }
-  if (parts.includes('kind')) {
-    printFigures(new Map([["kind's method", await measure("kind's method", '.', withApp(measureKindMethod))]]));
   }
   if (parts.includes('rebuilds')) {
     printFigures(new Map([['.', await measure('repeated builds', '.', withApp(measureRebuilds))]]));

@@ -66,10 +66,10 @@ export class MeasuredCluster implements Contender {
     await promisify(execFile)(program, args, { cwd: this.directory, env: this.env });
   }
 
-  /** Runs a `coxswain` command for this cluster, with a file as its input. */
-  async run(words: readonly string[], env: NodeJS.ProcessEnv = {}, inputFile = '/dev/null'): Promise<void> {
-    const args = ['-c', 'exec "$@" < "$0"', inputFile, process.execPath, this.#program, ...words];
-    await promisify(execFile)('sh', args, { cwd: this.directory, env: { ...this.env, ...env } });
+  /** Runs a `coxswain` command for this cluster. */
+  async run(words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<void> {
+    const options = { cwd: this.directory, env: { ...this.env, ...env } };
+    await promisify(execFile)(process.execPath, [this.#program, ...words], options);
   }
 
   async create(flags: readonly string[]): Promise<ApiClient> {
