@@ -80,7 +80,7 @@ export class Rig {
     ];
     const volumeMounts = volumes.map((volume) => ({ name: volume.name, mountPath: `/${volume.name}` }));
     const spec = {
-      containers: [{ name: 'main', image: 'busybox:1.37', command, volumeMounts }],
+      containers: [{ name: 'main', image: 'busybox:latest', imagePullPolicy: 'IfNotPresent', command, volumeMounts }],
       volumes,
       restartPolicy: runsOnce ? 'Never' : 'Always',
       terminationGracePeriodSeconds: 0,
