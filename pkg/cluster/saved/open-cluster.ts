@@ -113,7 +113,10 @@ export async function openCopy(
   hostPort: number,
   progress: Progress,
 ): Promise<void> {
-  const provide = (saved: string): Promise<void> => moveClusterDirectory(folder, saved);
+  const provide = async (saved: string): Promise<void> => {
+    await moveClusterDirectory(folder, saved);
+    await toolboxFor(saved).sync(saved);
+  };
   await openSnapshot({ name: folder, manifest, provide }, stateDirectory, hostPort, progress);
 }
 
