@@ -1,4 +1,5 @@
 /** The paths of TCP connections and DNS queries. */
+import { access, constants } from 'node:fs/promises';
 import { must } from '../../../../pkg/base/assert.ts';
 import { inParallel } from '../../../../pkg/host/in-parallel.ts';
 import { outsideAddress } from '../contracts.ts';
@@ -176,6 +177,8 @@ export async function measureOutbound(rig: Rig): Promise<void> {
   const toOutside = { name: 'a pod to the outside', load, url: `http://${outsideAddress}:${hostServerPort}` };
   await withHostServer(async () => {
     await measureTraffic(rig.recorder, 'outbound/host-', { ...toHost, name: 'a pod to the host' }, loopbackPath);
+    // Without access to this device, a cluster starts without outbound access.
+    await access('/dev/net/tun', constants.R_OK | constants.W_OK);
     await measureTraffic(rig.recorder, 'outbound/', toOutside, toHost);
   });
 }
