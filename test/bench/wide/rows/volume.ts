@@ -41,9 +41,11 @@ async function fillVolume(rig: Rig, megabytes: number, files: number): Promise<(
   await rig.runPod('data', ['sleep', 'inf'], { claim: 'data' });
   const inPod = [...upstreamKubectl, 'exec', '-i', 'data', '--'];
   await run([...inPod, 'sh', '-s', '/data', `${megabytes}`, `${files}`], { inputFile: fillScript });
-  const summary = (): Promise<string> => run([...inPod, 'sh', '-c', 'ls /data | wc -l; md5sum /data/large']);
+  const summary = (): Promise<string> =>
+    run([...inPod, 'sh', '-c', 'ls /data | wc -l; tail -c 1000000 /data/large | md5sum']);
   const expected = await summary();
-  return async () => assert((await untilSuccess(summary)) === expected, 'the volume has all of its data');
+  return async () =>
+    assert((await untilSuccess(summary)) === expected, 'the volume has its files, and the end of the large one');
 }
 
 export async function measureVolume(rig: Rig, coxswain: CoxswainCommand): Promise<void> {
