@@ -148,7 +148,8 @@ export async function measureCrds(rig: Rig): Promise<void> {
   await writeCrds('crds', count);
   await recorder.step('crds/create', `apply --server-side of ${count} CRDs, until they are established`, async () => {
     await rig.kubectl(...apply);
-    await rig.kubectl('wait', '--for=condition=Established', `crd/${last}`, '--timeout=5m');
+    // kubectl fails while the conditions of a new CRD are still null.
+    await untilSuccess(() => rig.kubectl('wait', '--for=condition=Established', `crd/${last}`, '--timeout=5m'));
   });
   await recorder.row('crds/openapi-v2', 'OpenAPI v2 after that', () => rig.kubectl('get', '--raw=/openapi/v2'));
   await recorder.row('crds/openapi-v3', 'all OpenAPI v3 documents after that', () => readOpenApiV3(rig));
