@@ -23,15 +23,33 @@ function isReady(url: string): boolean {
   return wasAskedFor;
 }
 
-async function raw(method: string, url: string): Promise<unknown> {
-  if (method !== 'GET') return host.record(`${method} ${url}`);
-  const status = isReady(url) ? 'True' : 'False';
-  if (status === 'False' && !url.includes('/nodes/')) throw new Error('not found');
-  const conditions = [
-    { type: 'DiskPressure', status: 'True' },
-    { type: 'Ready', status },
-  ];
-  return { status: { conditions } };
+async function raw(method: string, url: string): Promise<void> {
+  host.record(`${method} ${url}`);
+}
+
+async function watchUntil(
+  _client: unknown,
+  { plural }: { readonly plural: string },
+  key: object,
+  condition: (object: object) => boolean,
+): Promise<void> {
+  const withReady = (status: string): object => ({
+    status: {
+      conditions: [
+        { type: 'DiskPressure', status: 'True' },
+        { type: 'Ready', status },
+      ],
+    },
+  });
+  const state = condition(withReady('False')) ? 'present' : 'ready';
+  if (condition(withReady('True'))) host.record(`waited until ${plural} ${Object.values(key).join('/')} is ${state}`);
+}
+
+async function sendRequest(url: string): Promise<object> {
+  if (!isReady(url)) return { status: 503 };
+  // This is the last thing that a node waits for. It then finishes starting, and shuts down.
+  stopping.abort();
+  return { status: 200 };
 }
 
 const saved = { file: 'saved file', snapshot: 'saved objects', expected: 'saved workloads' };
@@ -45,6 +63,8 @@ replaceParts({
   'base/http/can-connect': { canConnect: async (address: object) => isReady(Object.values(address).join(':')) },
   'apiserver/storage/data-version': { versionOfSnapshot: () => '1.34' },
   'client/connect-client': { connectClient: () => ({ raw, close: recordingPart('close the client') }) },
+  'client/watch-until': { watchUntil },
+  'kubeadm/connections/send-request': { sendRequest },
   'embedded/admin-certificate': { adminCertificateOf: () => ({ prepare: () => Promise.resolve() }) },
   'embedded/control-plane': {
     startControlPlane(options: object, extensions: { onStarted: (internals: object) => void }) {
@@ -116,12 +136,6 @@ async function setUp(): Promise<TranscriptCommands> {
   host.files.write('/proc/self/uid_map', '0 0 4294967295');
   host.files.write('/proc/net/route');
   host.files.write('/proc/net/ipv6_route');
-  globalThis.fetch = async (url) => {
-    const ok = isReady(url as string);
-    // This is the last thing that a node waits for. It then finishes starting, and shuts down.
-    if (ok) stopping.abort();
-    return { ok } as Response;
-  };
   const { main } = await import('./main.ts');
   return {
     async 'single-node'(args) {

@@ -5,7 +5,7 @@ import { featuresOfVersion } from '../../../../api/features/features-of-version.
 import type { Features } from '../../../../api/features/features.ts';
 import { versionOfSnapshot } from '../../../../apiserver/storage/data-version.ts';
 import { must } from '../../../../base/assert.ts';
-import { sleep, SystemClock } from '../../../../base/clock.ts';
+import { SystemClock } from '../../../../base/clock.ts';
 import { processMemoryPressure } from '../../../../base/memory/process-memory.ts';
 import { decodeText } from '../../../../base/files/text-file.ts';
 import { runServices, type Runnable } from '../../../../base/lifecycle.ts';
@@ -13,12 +13,11 @@ import type { Logger } from '../../../../base/log.ts';
 import { SystemRandom } from '../../../../base/random.ts';
 import type { ApiClient, ClientDependencies } from '../../../../client/api-client.ts';
 import { connectClient } from '../../../../client/connect-client.ts';
-import { loadKubeconfig } from '../../../../client/kubeconfig.ts';
+import { parseKubeconfig } from '../../../../client/kubeconfig.ts';
 import { adminCertificateOf } from '../../../../embedded/admin-certificate.ts';
 import { adminKubeconfig } from '../../../../embedded/admin-kubeconfig.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions } from '../../../../embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../../../embedded/identity.ts';
-import type { Node } from '../../../../generated/types/core-v1.ts';
 import { standardClass } from '../../../../kubeadm/cluster/local-storage.ts';
 import { completeCluster } from '../../../../kubeadm/config/defaults.ts';
 import { nthAddress } from '../../../../kubeadm/plan/control-plane-node.ts';
@@ -29,7 +28,7 @@ import { containerPortForwarder } from '../container/container-balancers.ts';
 import { createMetricsServer, ingressInstaller } from './add-ons.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
-import { dnsCorefile, dnsObjects, dnsReadyUrl, extraHostEntries } from './dns.ts';
+import { dnsCorefile, dnsObjects, extraHostEntries } from './dns.ts';
 import { mountPoints } from '../../../../host/mount-points.ts';
 import { LocalImages } from './local-images.ts';
 import { nodeRegistry, type NodeRegistry } from './node-registry.ts';
@@ -45,6 +44,7 @@ import {
 import { requireServiceRanges } from '../../../../snapshot/node/relocate-objects.ts';
 import { saveNode } from '../../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
+import { waitUntilUsable } from './wait-until-usable.ts';
 import type { ControlPlaneSettings, CoreInternals } from '../../../../embedded/core.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
 import { freezeCgroup, thawCgroup } from '../../../../host/cgroups.ts';
@@ -81,40 +81,17 @@ async function writeCorefile(files: NodeFiles, address: string, isContainer: boo
 /** Creates the objects of a new cluster. `address` is the node's. */
 async function createInitialObjects(client: ApiClient, address: string, options: FirstNodeOptions): Promise<void> {
   const { ranges, balancerAddresses: addresses } = options;
-  for (const [path, object] of dnsObjects(address, ranges.services[0])) await client.raw('POST', path, object);
-  await client.raw('POST', '/apis/storage.k8s.io/v1/storageclasses', standardClass);
-  if (addresses !== undefined) await createBalancerPool(client, addresses);
+  await Promise.all([
+    ...dnsObjects(address, ranges.services[0]).map(([path, object]) => client.raw('POST', path, object)),
+    client.raw('POST', '/apis/storage.k8s.io/v1/storageclasses', standardClass),
+    ...(addresses === undefined ? [] : [createBalancerPool(client, addresses)]),
+  ]);
 }
 
 /** Keeps a failure from being reported as an unhandled rejection before it is awaited. */
 function awaitedLater<T>(work: Promise<T>): Promise<T> {
   work.catch(() => undefined);
   return work;
-}
-
-const pollMs = 20;
-
-/** Resolves when a new pod would get a node, a service account, networking and DNS. */
-async function waitUntilUsable(client: ApiClient, nodeName: string, signal: AbortSignal): Promise<void> {
-  const exists = (path: string): Promise<boolean> =>
-    client.raw('GET', path).then(
-      () => true,
-      () => false,
-    );
-  const checks: readonly (() => Promise<boolean>)[] = [
-    () => exists('/api/v1/namespaces/default/serviceaccounts/default'),
-    () => exists('/api/v1/namespaces/default/configmaps/kube-root-ca.crt'),
-    async () => {
-      const node = await client.raw<Node>('GET', `/api/v1/nodes/${nodeName}`).catch(() => undefined);
-      return node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
-    },
-    () =>
-      fetch(dnsReadyUrl).then(
-        ({ ok }) => ok,
-        () => false,
-      ),
-  ];
-  for (const holds of checks) while (!(await holds())) await sleep(new SystemClock(), pollMs, { signal });
 }
 
 /** The node image's health check reads this file, and the Testcontainers module waits for this line. */
@@ -212,16 +189,19 @@ export async function runFirstNode(
   let markReady = (_: ControlHandlers): void => undefined;
   const ready = new Promise<ControlHandlers>((resolve) => (markReady = resolve));
   const files = new NodeFiles();
-  await Promise.all([
+  const internalConfig = await kubeconfigOf('kubernetes-admin');
+  const client = connectClient(parseKubeconfig(internalConfig, { file: internalKubeconfig }), deps);
+  const [kubeconfigs] = await Promise.all([
+    files
+      .write(kubeadmPaths.kubeletConf, await admitNode(nodeName))
+      .then(() => splitKubeconfig(kubeadmPaths.kubeletConf)),
+    files.write(internalKubeconfig, internalConfig),
     configureNode(identity.ca.certPem, ranges),
-    files.write(internalKubeconfig, await kubeconfigOf('kubernetes-admin')),
-    files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
     writeCorefile(files, address, isContainer),
+    // A restored cluster already has these objects.
+    saved === undefined ? createInitialObjects(client, address, options) : undefined,
+    grantNodeNetwork(client),
   ]);
-  const client = connectClient(loadKubeconfig(internalKubeconfig), deps);
-  // A restored cluster already has these objects.
-  if (saved === undefined) await createInitialObjects(client, address, options);
-  await grantNodeNetwork(client);
   const parts = {
     node: nodeName,
     kubernetesVersion,
@@ -251,12 +231,12 @@ export async function runFirstNode(
     ),
     // The API server accepts writes already, and pods can take a minute to come back.
     ...(writer === undefined ? [] : [runServices([writer], signal)]),
-    ...startNode(options, await splitKubeconfig(kubeadmPaths.kubeletConf), mains, kubelet.signal),
+    ...startNode(options, kubeconfigs, mains, kubelet.signal),
     mains.dns([`-conf=${corefilePath}`]),
   ];
   try {
     const metricsServer = saved === undefined ? createMetricsServer(client, kubernetesVersion) : undefined;
-    await Promise.all([adminConf, metricsServer, waitUntilUsable(client, nodeName, signal)]);
+    await Promise.all([adminConf, metricsServer, waitUntilUsable(client, nodeName, { ...deps, signal })]);
     await (disks ?? images.start());
     const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
     if (balancerAddresses !== undefined) {
@@ -266,11 +246,13 @@ export async function runFirstNode(
         mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
       );
     }
-    // A driver resets its nodes by itself, and they would copy all of their volumes at every start.
-    await states.takeInitial({ withVolumes: isContainer || stateFile === undefined });
-    // Persist new keys and a new version now, so that they survive a power failure.
     const isStored = saved !== undefined && from === stateFile;
-    if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
+    await Promise.all([
+      // A driver resets its nodes by itself, and they would copy all of their volumes at every start.
+      states.takeInitial({ withVolumes: isContainer || stateFile === undefined }),
+      // Persist new keys and a new version now, so that they survive a power failure.
+      isStored && versionOfSnapshot(saved.snapshot) === kubernetesVersion ? undefined : writer?.write(),
+    ]);
     markReady({
       states,
       images,
