@@ -10,18 +10,23 @@ const eagerPrograms = new Set([
   ...['node-network', 'cluster-dns', 'metrics-server', 'ingress-controller', 'cluster-services'],
 ]);
 
+/** All functions of single-node would take longer to read than it takes to compile the ones that a start calls. */
+function trainingFlags(name: string): readonly string[] {
+  return name === 'single-node' ? ['--warm-up'] : ['--help'];
+}
+
 /**
  * Usage: compile.cjs NAME [FLAGS]
  *
- * Runs a bundle in this directory, with --help by default, and writes its V8 code cache to NAME.cache on exit. The
- * cache is valid only for this version of Node.js.
+ * Runs a bundle in this directory, with its training flags by default, and writes its V8 code cache to NAME.cache on
+ * exit. The cache is valid only for this version of Node.js.
  */
 const [name = '', ...flags] = process.argv.slice(2);
 process.argv = [
   process.execPath,
   path.join(__dirname, '../coxswain.cjs'),
   name,
-  ...(flags.length > 0 ? flags : ['--help']),
+  ...(flags.length > 0 ? flags : trainingFlags(name)),
 ];
 const program = compileBundle(path.join(__dirname, `${name}.cjs`), { eager: eagerPrograms.has(name) });
 process.on('exit', () => program.writeCache());

@@ -1,4 +1,5 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
+import { errorMessage } from '../../pkg/base/errors.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { containerBalancerPool } from '../../pkg/cluster/modes/quick/container/container-balancers.ts';
@@ -12,6 +13,7 @@ import { main as kubelet } from '../kubelet/main.ts';
 import { main as network } from '../node-network/main.ts';
 import { nodeVersion, recordNodeVersion } from './node-version.ts';
 import { extraArgsOf, rangesOfOptions, singleNodeOptions } from './options.ts';
+import { warmUp } from './warm-up.ts';
 
 const mains = { kubelet, proxy, network, dns, cloud };
 
@@ -24,6 +26,10 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(singleNodeOptions, argv);
   const logger = createLogger('single-node', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
+    if (options.bool('warm-up')) {
+      // A host without a loopback interface still gets a cache of the code that has run until then.
+      return warmUp().catch((err: unknown) => warn(`the warm-up is incomplete: ${errorMessage(err)}`));
+    }
     const extraArgs = extraArgsOf(options);
     const kubernetesVersion = await nodeVersion(options);
     const node = {

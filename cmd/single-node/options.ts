@@ -92,6 +92,12 @@ export const singleNodeOptions: OptionTable = {
       description:
         "Set up the network, containerd and load balancers of a container. The node image's entry point sets it.",
     },
+    {
+      name: 'warm-up',
+      type: 'bool',
+      hidden: true,
+      description: 'Start a control plane and a simulated pod, and exit. The build writes the code cache from this.',
+    },
     { name: 'v', type: 'int', default: '0', description: 'Log verbosity; 4 or more logs every decision.' },
   ],
 };
