@@ -8,6 +8,7 @@ import type { Pod } from '../generated/types/core-v1.ts';
 import { cgroupDriver } from './cgroups/cgroup-driver.ts';
 import { podUid } from './contracts/labels.ts';
 import { areAllPodsKnown, buildModules, type KubeletParts } from './kubelet-modules.ts';
+import { cniWatch } from './node/cni-watch.ts';
 import { RuntimeEvents } from './observed/runtime-events.ts';
 import { podsApi } from './server/pods-api.ts';
 import { StaticPods } from './sources/static-pods.ts';
@@ -86,6 +87,7 @@ export class Kubelet implements Runnable {
       cache,
       ...(runtimeEvents === undefined ? [] : [new RuntimeEvents(runtimeEvents, cache, { clock })]),
       agent,
+      cniWatch(clock, () => agent.cniChanged()),
       statuses,
       ...devices.services,
       devices.podResources(placement),

@@ -102,6 +102,18 @@ test.each(['RuntimeReady', 'NetworkReady'])('is not ready while the runtime lack
   expect(reasons.slice(-2)).toEqual(['NodeNotReady', 'NodeReady']);
 });
 
+test('checks the network again after its configuration has changed, until the runtime has read it', async () => {
+  const { agent, cri, advance, condition } = await startAgent();
+  cri.status.mockResolvedValue(runtimeStatus('NetworkReady'));
+  await advance(201);
+  agent.cniChanged();
+  await settled();
+  expect(condition('Ready')?.status).toBe('False');
+  cri.status.mockResolvedValue(runtimeStatus());
+  await advance(0.01);
+  expect(condition('Ready')?.status).toBe('True');
+});
+
 test('notices quickly that the runtime is back', async () => {
   const { cri, advance, condition } = await startAgent();
   cri.status.mockRejectedValue(new Error('connection refused'));

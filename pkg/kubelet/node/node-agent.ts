@@ -27,6 +27,8 @@ const unreadyCheckMs = 250;
 const lateChecks = { everyMs: 5000, afterMs: 120_000 };
 /** A node that has just registered is usually about to become ready. Upstream checks it this often too. */
 const firstChecks = { everyMs: 100, forMs: 10_000 };
+/** The runtime reads a new CNI configuration at the same time as the kubelet learns of it, so one check is too few. */
+const afterCniChangeMs: readonly number[] = [5, 15, 40];
 const imagesEveryMs = 60_000;
 const swappedVolumes =
   'The tmpfs noswap option is not supported. Memory-backed volumes (e.g. secrets, emptyDirs, etc.) might be swapped to disk and should no longer be considered secure.';
@@ -78,6 +80,8 @@ export class NodeAgent implements Runnable {
   #registeredAtMs = -Infinity;
   /** Since when the runtime has reported that the pod network is not ready. */
   #noNetworkSinceMs: number | undefined;
+  /** The delays of the next checks, if they are earlier than usual. */
+  #soonMs: number[] = [];
   #wake: (() => void) | undefined;
   constructor(deps: NodeAgentDeps) {
     this.#deps = deps;
@@ -134,6 +138,13 @@ export class NodeAgent implements Runnable {
     this.#imagesAtMs = -Infinity;
   }
 
+  /** Call when the node's CNI configuration may have changed. */
+  cniChanged(): void {
+    if (this.networkProblem === undefined) return;
+    this.#soonMs = [...afterCniChangeMs];
+    this.#wake?.();
+  }
+
   /** Reports the volumes that must stay attached. */
   volumesChanged(inUse: readonly string[]): void {
     this.#volumesInUse = inUse;
@@ -169,6 +180,8 @@ export class NodeAgent implements Runnable {
     // A change that arrived during the report could not interrupt the sleep.
     const isBehind = this.#changed && this.#client !== undefined;
     if (this.#ready && !isBehind) return settings.nodeStatusUpdateMs;
+    const soonMs = this.#soonMs.shift();
+    if (soonMs !== undefined) return soonMs;
     if (nowMs - this.#registeredAtMs < firstChecks.forMs) return firstChecks.everyMs;
     const isLate = nowMs - (this.#noNetworkSinceMs ?? nowMs) > lateChecks.afterMs;
     return isLate && !isBehind ? lateChecks.everyMs : unreadyCheckMs;
