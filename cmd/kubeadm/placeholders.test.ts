@@ -1,4 +1,5 @@
 import { installGatewayApi, reinstallGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
+import { definitionOf, isTrue } from '../../pkg/api/kinds/apiextensions/definition.ts';
 import { SystemClock, VirtualClock } from '../../pkg/base/clock.ts';
 import type { JsonObject } from '../../pkg/base/json.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
@@ -132,4 +133,34 @@ test('an older Gateway API stays as it is, and the built-in CRDs that it lacks a
   expect([await versionsOf(policies), await versionsOf(tcp)]).toEqual([['v1alpha3'], undefined]);
   stop.abort();
   await running;
+});
+
+test('a built-in CRD is stored twice, is served once it is established, and conflicts with no apply', async () => {
+  const client = connect('kubectl');
+  const { metadata } = await client.raw<ApiObject>('GET', collection);
+  const deps = { clock, logger: silentLogger, signal: new AbortController().signal };
+  await installGatewayApi(connect('ingress-controller'), deps);
+  const routes = 'httproutes.gateway.networking.k8s.io';
+  const query = { fieldSelector: `metadata.name=${routes}`, resourceVersion: metadata.resourceVersion };
+  const eventTypes: string[] = [];
+  for await (const { type, object } of client.watch(customResourceDefinitions, query, deps)) {
+    eventTypes.push(type);
+    if (isTrue(definitionOf(object as JsonObject), 'Established')) break;
+  }
+  expect(eventTypes).toEqual(['ADDED', 'MODIFIED']);
+  await client.raw('GET', '/apis/gateway.networking.k8s.io/v1/httproutes');
+  const stored = await client.get(customResourceDefinitions, { name: routes });
+  expect(stored.metadata.managedFields).toMatchObject([
+    { manager: 'ingress-controller', fieldsV1: { 'f:spec': { 'f:group': {} } } },
+    { manager: 'kube-apiserver', subresource: 'status' },
+  ]);
+  const applied = await client.raw<ApiObject>(
+    'PATCH',
+    `${collection}/${routes}?fieldManager=user`,
+    await release(routes),
+    {
+      contentType: 'application/apply-patch+yaml',
+    },
+  );
+  expect(applied.metadata.generation).toBe(2);
 });

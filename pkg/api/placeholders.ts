@@ -12,6 +12,13 @@ const groups: readonly unknown[] = [
   'snapshot.storage.k8s.io',
 ];
 
+/**
+ * The only field that an add-on keeps owning, so that a server-side apply of another project's manifest has no
+ * conflicts. It is constant. If an object has no field manager, the first apply treats all fields as owned by
+ * `before-first-apply`.
+ */
+export const placeholderFields: JsonObject = { 'f:spec': { 'f:group': {} } };
+
 const entriesOf = (object: JsonObject): readonly JsonObject[] => jsonObjects(at(object, 'metadata', 'managedFields'));
 
 export function isAddOnManager(manager: unknown): boolean {

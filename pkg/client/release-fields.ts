@@ -1,16 +1,14 @@
-import type { JsonObject } from '../base/json.ts';
+import { placeholderFields } from '../api/placeholders.ts';
 import { sameJson } from '../base/same-json.ts';
 import type { ApiClient } from './api-client.ts';
 import { hasCode } from './client-error.ts';
 import type { ApiObject } from './resource.ts';
 
 const attemptsMax = 10;
-const groupOnly: JsonObject = { 'f:spec': { 'f:group': {} } };
 
 /**
- * Gives up this client's ownership of a CRD's or an APIService's fields, so that a server-side apply of another
- * project's manifest has no conflicts. The constant `spec.group` stays owned: if an object has no field manager, the
- * first apply treats all fields as owned by `before-first-apply`. `known` is the object, if the caller has it.
+ * Reduces this client's ownership of a CRD or an APIService to `placeholderFields`. `known` is the object, if the caller
+ * has it.
  */
 export async function releaseFields(
   client: ApiClient,
@@ -22,11 +20,11 @@ export async function releaseFields(
     const current = (attempt === 1 && known) || (await client.raw<ApiObject>('GET', path, undefined, { signal }));
     const entries = current.metadata.managedFields ?? [];
     const index = entries.findIndex(({ manager }) => manager === client.config.userAgent);
-    if (index === -1 || sameJson(entries[index]?.fieldsV1, groupOnly)) return;
+    if (index === -1 || sameJson(entries[index]?.fieldsV1, placeholderFields)) return;
     // The API server writes the status of a new object at about the same time, so a resourceVersion would conflict.
     const patch = [
       { op: 'test', path: `/metadata/managedFields/${index}/manager`, value: client.config.userAgent },
-      { op: 'replace', path: `/metadata/managedFields/${index}/fieldsV1`, value: groupOnly },
+      { op: 'replace', path: `/metadata/managedFields/${index}/fieldsV1`, value: placeholderFields },
     ];
     try {
       await client.raw('PATCH', path, patch, { signal, contentType: 'application/json-patch+json' });

@@ -1,4 +1,5 @@
 import { formatTime } from '../../api/meta/time.ts';
+import { isPlaceholder } from '../../api/placeholders.ts';
 import type { Clock } from '../../base/clock.ts';
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -140,6 +141,12 @@ export class CustomResources implements Runnable {
     });
   }
 
+  #serve(object: JsonObject): void {
+    const definition = definitionOf(object);
+    this.#known.set(definition.name, definition);
+    this.#rebuild();
+  }
+
   /** Updates the table immediately, before a client can observe that a CRD is established. */
   #rebuild(): void {
     const served = [...this.#known.values()].filter(isServed).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -191,12 +198,18 @@ export class CustomResources implements Runnable {
     if (definition === undefined || definition.deleted) return;
     const now = formatTime(this.#deps.clock.nowMs());
     const others = [...this.#known.values()].filter((other) => other.name !== name);
-    await this.#write(definition, (object) => {
+    const withNames = (object: JsonObject): JsonObject => {
       const current = definitionOf(object);
       const next = withStructuralCondition(withAcceptedNames(current, takenNames(others, current.group), now), now);
       const approval = approvalCondition(object);
       return approval === undefined ? next : withCondition(next, approval, now);
-    });
+    };
+    // Every cluster installs these, and each write costs as much as their schemas are large. One write is enough.
+    if (this.#deps.serverCount === 1 && isPlaceholder(definition.object) && !isTrue(definition, 'Established')) {
+      this.#serve(withNames(definition.object));
+      return this.#write(definition, (object) => withEstablished(withNames(object), now));
+    }
+    await this.#write(definition, withNames);
     const waitMs = this.#waitForOtherServersMs(definition);
     if (waitMs > 0) return { requeueAfterMs: waitMs };
     // The resource is now in the table, so the CRD can be established.
@@ -271,8 +284,7 @@ export class CustomResources implements Runnable {
       });
       // Update local state before the watch event arrives, because the next CRD in the queue depends on it.
       if (this.#known.get(name)?.uid !== definitionOf(stored.object).uid) return;
-      this.#known.set(name, definitionOf(stored.object));
-      this.#rebuild();
+      this.#serve(stored.object);
     } catch (err) {
       if (!(err instanceof StorageError) || err.code !== 'notFound') throw err;
     }

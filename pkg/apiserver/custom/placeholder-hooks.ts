@@ -1,11 +1,12 @@
 import { at } from '../../api/behavior.ts';
 import { definitionOf, withStatus } from '../../api/kinds/apiextensions/definition.ts';
 import { schemaOf, versionsOf } from '../../api/kinds/apiextensions/definition-parts.ts';
-import { isBuiltIn, isPlaceholder } from '../../api/placeholders.ts';
+import { isBuiltIn, isPlaceholder, placeholderFields } from '../../api/placeholders.ts';
 import { coerced } from '../../api/structural/custom-object.ts';
 import { structuralOf } from '../../api/structural/schema.ts';
-import { type JsonObject, textsOf } from '../../base/json.ts';
+import { type JsonObject, jsonObjects, textsOf } from '../../base/json.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { setMeta } from '../contracts/object-meta.ts';
 import { unreserved } from '../objects/creation.ts';
 import type { KindHooks } from '../objects/kind-hooks.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -16,6 +17,13 @@ const objectsMax = 500;
 
 export const apiServiceHooks: KindHooks = { isPlaceholder };
 
+/** The add-on would otherwise release its fields with a patch, which costs as much as the creation of a large CRD. */
+function withReleasedFields(definition: JsonObject): JsonObject {
+  const [creator, ...others] = jsonObjects(at(definition, 'metadata', 'managedFields'));
+  if (!isPlaceholder(definition) || others.length > 0) return definition;
+  return setMeta(definition, { managedFields: [{ ...creator, fieldsV1: placeholderFields }] });
+}
+
 /** Lets another release replace the CRD of a built-in add-on, unless users' objects would lose data. */
 export function definitionHooks(storage: Storage): KindHooks {
   const holdsForAll = async (definition: JsonObject, holds: (object: JsonObject) => boolean): Promise<boolean> => {
@@ -25,6 +33,7 @@ export function definitionHooks(storage: Storage): KindHooks {
   };
   return {
     isPlaceholder,
+    prepareCreate: withReleasedFields,
     keepsData: (wanted, old) => {
       const schemas = new Map(
         versionsOf(wanted).map((version) => [

@@ -15,7 +15,7 @@ export interface Reservation {
  * every way that decoding allows.
  */
 export interface KindHooks {
-  /** Sets fields that depend on the authenticated user. */
+  /** Sets fields that depend on the writer. */
   prepareCreate?(object: JsonObject, user: User): JsonObject;
   beforeCreate?(object: JsonObject, options: { readonly dryRun: boolean }): Promise<Reservation>;
   beforeUpdate?(object: JsonObject, old: JsonObject, options: { readonly dryRun: boolean }): Promise<Reservation>;

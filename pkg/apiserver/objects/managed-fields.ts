@@ -186,7 +186,11 @@ export function withOwnedStatus(
   const served = server.table.find(group, 'v1', resource);
   if (served === undefined) return object;
   const target = { served, subresource: 'status', server, exchange: { headers: {} } };
-  return runSliced(withManagedFields(target, object, old, { fieldManager: 'kube-apiserver' }));
+  // The spec is unchanged, and that of a CRD is large.
+  const withoutSpec = ({ spec: _, ...rest }: JsonObject): JsonObject => rest;
+  const options = { fieldManager: 'kube-apiserver' };
+  const tracked = runSliced(withManagedFields(target, withoutSpec(object), withoutSpec(old), options));
+  return setMeta(object, { managedFields: metadataOf(tracked)['managedFields'] });
 }
 
 /**

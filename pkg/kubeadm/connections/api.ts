@@ -9,6 +9,7 @@ import { hasCode, type ClientErrorCode, ignoreCodes } from '../../client/client-
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { kinds } from '../../generated/schema.ts';
 import { releaseFields } from '../../client/release-fields.ts';
+import type { ApiObject } from '../../client/resource.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 
 /** Creates an API client. Tests connect to an in-memory server instead. */
@@ -57,22 +58,26 @@ export async function createIfMissing(client: ApiClient, object: JsonObject, dea
 export async function ensure(client: ApiClient, object: JsonObject, signal?: AbortSignal): Promise<void> {
   const path = await collection(client, object, signal);
   const { name } = object['metadata'] as { readonly name: string };
+  let stored: ApiObject;
   try {
-    await client.raw('POST', path, object, { signal });
+    stored = await client.raw<ApiObject>('POST', path, object, { signal });
   } catch (err) {
     // Creating an existing Service fails as invalid, because its cluster IP is already allocated.
     if (!hasCode(err, 'alreadyExists', 'invalid')) throw err;
     const written =
       object['kind'] === 'Secret'
-        ? client.raw('PUT', `${path}/${name}`, object, { signal })
-        : client.raw('PATCH', `${path}/${name}`, object, { contentType: 'application/merge-patch+json', signal });
-    await written.catch((writeError: unknown) => {
+        ? client.raw<ApiObject>('PUT', `${path}/${name}`, object, { signal })
+        : client.raw<ApiObject>('PATCH', `${path}/${name}`, object, {
+            contentType: 'application/merge-patch+json',
+            signal,
+          });
+    stored = await written.catch((writeError: unknown) => {
       throw hasCode(writeError, 'notFound') ? err : writeError;
     });
   }
   // An API has one APIService or CRD, which another project's manifest must be able to take over.
   if (object['kind'] === 'APIService' || object['kind'] === 'CustomResourceDefinition')
-    await releaseFields(client, `${path}/${name}`, signal);
+    await releaseFields(client, `${path}/${name}`, signal, stored);
 }
 
 export interface WaitOptions {
