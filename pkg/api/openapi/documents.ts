@@ -57,18 +57,32 @@ export function openApiV3DocumentPaths(served: ServedApis): readonly string[] {
   return paths.sort();
 }
 
+function builtInHash({ version, disabled }: ServedApis): string {
+  return `${minorOf(version)}${disabled?.hash ?? ''}${schemaHash}`.slice(0, schemaHash.length);
+}
+
+function urlWithHash(path: string, hash: string): string {
+  return `/openapi/v3/${path}?hash=${hash}`;
+}
+
+/** Returns the URL that the index has for one path, if any. `customHash` is that of the path's custom kinds. */
+export function openApiV3Url(path: string, customHash: string | undefined, served: ServedApis): string | undefined {
+  if (customHash !== undefined) return urlWithHash(path, customHash);
+  return openApiV3DocumentPaths(served).includes(path) ? urlWithHash(path, builtInHash(served)) : undefined;
+}
+
 /**
  * Returns the response to GET /openapi/v3. `custom` has the hashes of additional documents by path. The hash changes
  * with the tables and the served APIs, so a URL with the current hash may be cached indefinitely.
  */
 export function openApiV3Paths(custom: ReadonlyMap<string, string>, served: ServedApis): JsonObject {
-  const ownHash = `${minorOf(served.version)}${served.disabled?.hash ?? ''}${schemaHash}`.slice(0, schemaHash.length);
+  const ownHash = builtInHash(served);
   const hashes = new Map([...openApiV3DocumentPaths(served).map((path) => [path, ownHash] as const), ...custom]);
   return {
     paths: Object.fromEntries(
       [...hashes]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([path, hash]) => [path, { serverRelativeURL: `/openapi/v3/${path}?hash=${hash}` }]),
+        .map(([path, hash]) => [path, { serverRelativeURL: urlWithHash(path, hash) }]),
     ),
   };
 }
@@ -136,6 +150,15 @@ function documentV3(
   };
 }
 
+let recentDocs: WeakRef<ReturnType<typeof schemaDocs>> | undefined;
+
+/** Clients fetch all documents in a row. The parsed texts are shared until the next full garbage collection. */
+function sharedDocs(): ReturnType<typeof schemaDocs> {
+  const docs = recentDocs?.deref() ?? schemaDocs();
+  recentDocs = new WeakRef(docs);
+  return docs;
+}
+
 /**
  * Returns builders of all definitions that the operations refer to, directly or through other definitions, sorted by
  * name.
@@ -146,7 +169,7 @@ function collectDefinitions(
   custom: CustomDefinitions,
   version: KubernetesVersion,
 ): Builders {
-  const docs = schemaDocs();
+  const docs = sharedDocs();
   const wanted = new Set<string>();
   for (const { body, response } of operations)
     for (const type of [body, response]) if (type !== undefined && type !== 'string') wanted.add(type);
@@ -158,9 +181,14 @@ function collectDefinitions(
       schemaOfType(type, { version, dialect, docs, onReference }),
       type.slice(type.lastIndexOf('.') + 1),
     );
-  // Only the references matter here. A custom kind has the same ones in v3, where its schema needs no conversion.
-  for (const type of wanted) if (custom.get(type)?.('v3', onReference) === undefined) define(type);
-  return [...wanted].sort().map((type) => [type, () => define(type)]);
+  const built = new Map<string, JsonObject>();
+  for (const type of wanted) {
+    // v2 is too large to keep, so only its references matter here. A custom kind has the same ones in v3, where its
+    // schema needs no conversion.
+    const definition = custom.get(type)?.('v3', onReference) ?? define(type);
+    if (dialect === 'v3') built.set(type, definition);
+  }
+  return [...wanted].sort().map((type) => [type, () => built.get(type) ?? define(type)]);
 }
 
 function groupByPath(

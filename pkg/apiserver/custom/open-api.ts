@@ -17,14 +17,12 @@ function hashOf(served: ServedResource): string {
   return made;
 }
 
-function byPath(resources: readonly ServedResource[]): ReadonlyMap<string, readonly ServedResource[]> {
-  return groupBy(resources, (served) => `apis/${served.apiVersion}`);
-}
+const documentPath = ({ apiVersion }: ServedResource): string => `apis/${apiVersion}`;
 
 /** Returns the hash of every OpenAPI v3 document with custom kinds, by path. */
 export function customHashes(resources: readonly ServedResource[]): ReadonlyMap<string, string> {
   return new Map(
-    [...byPath(resources)].map(([path, own]) => [
+    [...groupBy(resources, documentPath)].map(([path, own]) => [
       path,
       own.length === 1 ? hashOf(own[0] as ServedResource) : sha512Hex(own.map(hashOf).join()),
     ]),
@@ -50,5 +48,5 @@ export async function customDocument(
 }
 
 export function resourcesAt(resources: readonly ServedResource[], path: string): readonly ServedResource[] {
-  return byPath(resources).get(path) ?? [];
+  return resources.filter((served) => documentPath(served) === path);
 }

@@ -1,6 +1,7 @@
 import { encodeOpenApiV3 } from '../../api/openapi/openapi-v3-protobuf.ts';
 import { encodeOpenApiV2 } from '../../api/openapi/swagger-protobuf.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { jsonText } from '../../base/json-text.ts';
 import { documentBytes, encodeJson } from './document-bytes.ts';
 import { heavyLoad } from './slices.ts';
 
@@ -27,4 +28,10 @@ test.each([
 test('the JSON of a document has all its members', async () => {
   const document = { ...v3({ a: { type: 'object' }, b: {} }), paths: {}, tags: [], absent: undefined };
   expect(String(await documentBytes(heavyLoad(), encodeJson, document))).toBe(JSON.stringify(document));
+});
+
+test('the paths of OpenAPI v3 are written like all other JSON', async () => {
+  const responses = { 401: { description: '<none>' }, 200: { description: 'OK' } };
+  const document = { ...v3({ a: { properties: { 9: {}, 10: {} } } }), paths: { '/a': { get: { responses } } } };
+  expect(String(await documentBytes(heavyLoad(), encodeJson, document))).toBe(jsonText(document));
 });

@@ -149,15 +149,12 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
       listed: false,
       also: () => ['/openapi/v3/'],
       handle: async (exchange) => {
-        const { buildCustomOpenApiV3, buildOpenApiV3Document, openApiV3Paths } = await import(
+        const { buildCustomOpenApiV3, buildOpenApiV3Document, openApiV3Url } = await import(
           '../../api/openapi/documents.ts'
         );
         const path = exchange.info.path.slice('/openapi/v3/'.length);
-        const current = (
-          openApiV3Paths(customHashes(table.customResources), served)['paths'] as Readonly<
-            Record<string, { readonly serverRelativeURL: string }>
-          >
-        )[path]?.serverRelativeURL;
+        const custom = (): ReturnType<typeof resourcesAt> => resourcesAt(table.customResources, path);
+        const current = openApiV3Url(path, customHashes(custom()).get(path), served);
         if (current === undefined) return emptyBody(404);
         const wanted = wantedType(exchange, protobufV3Types);
         if (wanted === undefined) return emptyBody(406);
@@ -175,7 +172,6 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
             await keep(isBinary ? `${key} protobuf` : key, build, encode),
             isBinary ? 'application/com.github.proto-openapi.spec.v3.v1.0+protobuf' : 'application/json',
           );
-        const custom = (): ReturnType<typeof resourcesAt> => resourcesAt(table.customResources, path);
         if (custom().length > 0)
           return response(`custom ${path}`, async (rest) =>
             buildCustomOpenApiV3(await customDocument(custom(), rest), served.version),
