@@ -1,9 +1,11 @@
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { sleep } from '../base/clock.ts';
 import { configMaps, nodes, persistentVolumeClaims, persistentVolumes } from '../client/resources.ts';
 import { AbortListenerCounter } from '../client/testing/abort-listener-counter.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../generated/types/core-v1.ts';
 import type { SliceUnits } from './cgroups/systemd-units.ts';
+import { interceptRuntime } from './testing/intercept-runtime.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
 // Time is virtual, but file I/O is real and slow on a busy host.
@@ -203,6 +205,25 @@ test('a restarted kubelet writes nothing about the running pods, also in the fol
   // Each is inspected once, or twice if the listing and the pod's own sync coincide at the start.
   expect(runtime['containerStatus']).toBeLessThanOrEqual(6);
   expect(Object.keys(runtime).filter((call) => /^(run|create|start|stop|remove|update)/.test(call))).toEqual([]);
+});
+
+test('a busy runtime causes no status writes that the next one replaces', async () => {
+  await run({});
+  const delaysMs: Readonly<Record<string, number>> = { createContainer: 600, stopPodSandbox: 2000 };
+  interceptRuntime(rig.runtime, async ({ name, proceed }) => {
+    if (name in delaysMs) await sleep(rig.clock, delaysMs[name] ?? 0);
+    return proceed();
+  });
+  rig.run('web');
+  await rig.advanceSeconds(10);
+  expect(rig.isReady('web')).toBe(true);
+  // ContainerCreating, and Running.
+  expect(calls().api['patch pods/status']).toBe(2);
+  await rig.delete('web');
+  await rig.advanceSeconds(10);
+  expect(rig.pod('web')).toBeUndefined();
+  // The generation of the deletion, and the final status.
+  expect(calls().api['patch pods/status']).toBe(2);
 });
 
 test('ten minutes of a crashing container: six starts with a few writes each', async () => {

@@ -8,7 +8,7 @@ import { ClientError, hasCode } from '../../client/client-error.ts';
 import { pods } from '../../client/resources.ts';
 import { strategicMergePatchBetween } from '../../api/patch/strategic-diff.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { Pod, PodCondition, PodStatus } from '../../generated/types/core-v1.ts';
+import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../generated/types/core-v1.ts';
 import { withForeignConditions } from '../pod/conditions.ts';
 import { withFinalInitStates } from '../pod/final-states.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
@@ -34,18 +34,25 @@ const awayRetryMs = 1000;
  * write would delay the one that clients wait for.
  */
 const startingMs = 200;
+/** The same while no container's status has changed. On a busy node, containers start this long after their sandbox. */
+const sandboxMs = 1000;
 /**
  * How long the exit of a deleted pod's last container waits for the final status, which follows when the sandbox has
  * stopped. Upstream writes only that status, however long it takes.
  */
-const endingMs = 1000;
+const endingMs = 3000;
+
+function allContainerStatuses(status: PodStatus): readonly ContainerStatus[] {
+  return [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+}
 
 /** Returns how long a status can wait, because the next one is about to replace it. */
-function batchingMs(pod: Pod, { phase, containerStatuses = [], initContainerStatuses = [] }: PodStatus): number {
-  if (phase === 'Pending') return startingMs;
-  if (phase !== 'Running' || pod.metadata.deletionTimestamp === undefined) return 0;
-  const haveExited = [...initContainerStatuses, ...containerStatuses].every(({ state }) => state?.terminated);
-  return haveExited ? endingMs : 0;
+function batchingMs(pod: Pod, status: PodStatus, previous: PodStatus): number {
+  if (status.phase !== previous.phase) return 0;
+  const containers = allContainerStatuses(status);
+  if (status.phase === 'Pending') return sameJson(containers, allContainerStatuses(previous)) ? sandboxMs : startingMs;
+  if (status.phase !== 'Running' || pod.metadata.deletionTimestamp === undefined) return 0;
+  return containers.every(({ state }) => state?.terminated) ? endingMs : 0;
 }
 
 /** An informer that is further behind only causes a conflict. */
@@ -153,7 +160,7 @@ export class StatusWriter implements Runnable {
     const before = this.#latest.get(uid);
     // It is written or queued already, and must not shorten the back-off after a failed write.
     if (before !== undefined && sameJson(before.status, status)) return;
-    const delayMs = status.phase === before?.status.phase ? batchingMs(pod, status) : 0;
+    const delayMs = before === undefined ? 0 : batchingMs(pod, status, before.status);
     const seenMs = before?.seenMs ?? this.#clock.monotonicMs();
     countEnded(before?.status ?? pod.status, status);
     if (before?.status.phase === 'Pending' && status.phase === 'Running')
@@ -169,7 +176,7 @@ export class StatusWriter implements Runnable {
     const latest = this.#latest.get(uid);
     if (latest === undefined || this.#client === undefined) return;
     // The event may only report our own last write, which must not end the batching.
-    this.#queue.addAfter(uid, batchingMs(latest.pod, latest.status));
+    this.#queue.addAfter(uid, batchingMs(latest.pod, latest.status, latest.status));
   }
   /** Call when the pod was deleted or cleared. If it returns with its UID, it must not get the status of its end. */
   abandon(uid: string): void {
