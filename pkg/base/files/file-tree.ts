@@ -1,5 +1,5 @@
-import { constants, type Stats } from 'node:fs';
-import { type FileHandle, lstat, open, opendir, rmdir, unlink } from 'node:fs/promises';
+import { constants, type Dirent, type Stats } from 'node:fs';
+import { type FileHandle, lstat, open, opendir, readdir, rmdir, unlink } from 'node:fs/promises';
 import { errorCode, ignoreErrno, isNotFound } from '../errors.ts';
 
 /**
@@ -27,6 +27,8 @@ const hasProc = process.platform === 'linux';
 /** The maximum number of open directories in one walk. Higher levels are closed and later reopened through `..`. */
 const openLevelsMax = 32;
 const batchSize = 64;
+/** A directory of at most this size has a few hundred entries. */
+const smallDirectoryBytes = 4096;
 const slash = Buffer.from('/');
 const directoryFlags = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
@@ -117,6 +119,17 @@ async function enter(parent: Level | undefined, name: Buffer, visitor: TreeVisit
   return handle && { parent, name, stats, handle, pending: [] };
 }
 
+/** Streaming takes four calls of the thread pool instead of one, but limits the memory for a large directory. */
+function readEntries(level: Level): Promise<Iterable<Dirent> | AsyncIterable<Dirent>> {
+  const address = addressOf(level, Buffer.from('.'));
+  const encoding = 'buffer' as BufferEncoding;
+  // Some file systems report 0 for every directory.
+  const isSmall = level.stats.size > 0 && level.stats.size <= smallDirectoryBytes;
+  const stream = (): Promise<AsyncIterable<Dirent>> => opendir(address, { encoding, bufferSize: batchSize });
+  // Where entries have no type, readdir also fails if one of them disappears, which must not hide the others.
+  return isSmall ? readdir(address, { encoding, withFileTypes: true }).catch(stream) : stream();
+}
+
 async function list(level: Level, visitor: TreeVisitor): Promise<void> {
   const visit = async (name: Buffer): Promise<void> => {
     const stats = await lstat(addressOf(level, name)).catch(ifGone);
@@ -129,8 +142,7 @@ async function list(level: Level, visitor: TreeVisitor): Promise<void> {
     for (const result of await Promise.allSettled(batch.splice(0).map(visit)))
       if (result.status === 'rejected') throw result.reason;
   };
-  const options = { encoding: 'buffer' as BufferEncoding, bufferSize: batchSize };
-  for await (const entry of (await opendir(addressOf(level, Buffer.from('.')), options).catch(ifGone)) ?? []) {
+  for await (const entry of (await readEntries(level).catch(ifGone)) ?? []) {
     const name = entry.name as unknown as Buffer;
     if (entry.isDirectory()) level.pending.push(name);
     else if (batch.push(name) === batchSize) await flush();

@@ -262,6 +262,9 @@ describe('creating a cgroup', () => {
     mkdirSync(`${root}/all/pods`);
     expect(v1.isManaged('/pods')).toBe(false);
     await v1.ensure('/pods/a', limits);
+    // A new cgroup has no memory limit, but an existing one may have.
+    expect(valuesIn('all/pods/a')).not.toHaveProperty(['memory.limit_in_bytes']);
+    await v1.ensure('/pods/a', { memoryBytes: 0 });
     expect(v1.isManaged('/pods')).toBe(true);
     expect(valuesIn('all/pods/a')).toEqual({
       'cpu.cfs_period_us': '1000',
@@ -279,6 +282,8 @@ describe('creating a cgroup', () => {
     const v2 = tree(['unified', 'cgroup2', 'rw']);
     writeFileSync(`${root}/unified/cgroup.controllers`, 'memory rdma\n');
     await v2.ensure('/pods', limits);
+    expect(valuesIn('unified/pods')).not.toHaveProperty(['memory.max']);
+    await v2.ensure('/pods', { memoryBytes: 0 });
     expect(readFileSync(`${root}/unified/cgroup.subtree_control`, 'utf8')).toBe('+memory');
     expect(valuesIn('unified/pods')).toEqual({
       'cpu.max': '500 1000',

@@ -108,6 +108,15 @@ function limitOf(text: string): number {
   return value < 0 || value >= unlimitedBytes ? 0 : value;
 }
 
+/** The settings of a new cgroup that most pods leave as they are. */
+const initialValues: Readonly<Record<string, string>> = {
+  'cpu.cfs_period_us': '100000',
+  'cpu.cfs_quota_us': '-1',
+  'memory.limit_in_bytes': '-1',
+  'cpu.max': 'max 100000',
+  'memory.max': 'max',
+};
+
 const v2Controllers = ['cpuset', 'cpu', 'io', 'memory', 'pids', 'hugetlb'];
 
 /**
@@ -164,17 +173,22 @@ export class CgroupTree {
 
   /** Creates the cgroup (its parents must exist) and sets the limits that the kernel accepts. */
   async ensure(name: string, limits: CgroupLimits): Promise<void> {
+    const created = new Set<string>();
     await Promise.all(
       this.#hierarchies.map(async (mount) => {
         const directory = path.join(mount.path, name);
         if (!existsSync(directory)) {
+          created.add(directory);
           await mkdir(directory, { recursive: true });
           if (mount.controllers.includes('cpuset')) await inheritCpuset(mount.path, name);
         }
         if (mount.version === 2) await this.#delegateInTurn(mount.path, name);
       }),
     );
-    await this.#apply(name, limits);
+    for (const [file, value] of this.#files(name, limits)) {
+      const hasValue = created.has(path.dirname(file)) && initialValues[path.basename(file)] === value;
+      if (!hasValue) await this.#write(file, value);
+    }
   }
 
   /** The kernel lists a controller as enabled before it has created its files, so no call may read during a write. */
@@ -195,10 +209,6 @@ export class CgroupTree {
         if (!enabled.includes(controller)) await this.#write(controlFile, `+${controller}`);
       }
     }
-  }
-
-  async #apply(name: string, limits: CgroupLimits): Promise<void> {
-    for (const [file, value] of this.#files(name, limits)) await this.#write(file, value);
   }
 
   #files(name: string, limits: CgroupLimits): readonly (readonly [string, string])[] {

@@ -86,6 +86,22 @@ test('completes a write that was interrupted after the switch', async () => {
   expect(readdirSync(directory)).toEqual(complete);
 });
 
+testWith(linux)('a small volume in memory is written without the thread pool, and updated like any other', async () => {
+  const descriptor = openSync(directory, 'r');
+  const mountPoint = `/proc/self/fd/${descriptor}`;
+  const writeInMemory = (files: Payload): Promise<boolean> =>
+    writeAtomically(mountPoint, files, { nowMs: 0, suffix: String(count++), isInMemory: true });
+  const onNextTurn = jest.fn();
+  setImmediate(onNextTurn);
+  await writeInMemory(payload({ a: '1', 'x/y': '2' }, 0o666));
+  expect(onNextTurn).not.toHaveBeenCalled();
+  expect(holdsInMemory(mountPoint, payload({ a: '1', 'x/y': '2' }, 0o666))).toBe(true);
+  await writeInMemory(payload({ b: '3' }));
+  expect(holdsInMemory(mountPoint, payload({ b: '3' }))).toBe(true);
+  expect(readdirSync(directory).filter((name) => !name.startsWith('..'))).toEqual(['b']);
+  closeSync(descriptor);
+});
+
 testWith(linux)('a volume with its own file system is current only if names, contents and modes match', async () => {
   const files = { a: '1', 'x/y': '2' };
   await write(payload(files));

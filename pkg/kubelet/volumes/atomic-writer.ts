@@ -1,22 +1,9 @@
 import { readdirSync, readFileSync, readlinkSync, statSync, type Dirent } from 'node:fs';
-import {
-  chmod,
-  chown,
-  lchown,
-  mkdir,
-  readdir,
-  readFile,
-  readlink,
-  rename,
-  rm,
-  stat,
-  symlink,
-  unlink,
-  writeFile,
-} from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { removeTree } from '../../base/files/file-tree.ts';
 import { errorCode, ifMissing, isNotFound } from '../../base/errors.ts';
+import { diskFiles, memoryFiles, type VolumeFiles } from './volume-files.ts';
 
 export interface ProjectedFile {
   readonly content: Buffer;
@@ -32,8 +19,12 @@ export interface AtomicWriteOptions {
   /** Makes the name of the new directory unique. */
   readonly suffix: string;
   readonly group?: number | undefined;
+  /** Whether the file system that is mounted at the directory is a tmpfs. */
+  readonly isInMemory?: boolean;
 }
 
+/** A volume with more files would block the event loop for too long, even in memory. */
+const immediateFilesMax = 32;
 const dataLink = '..data';
 const nextLink = '..data_tmp';
 const dataDirectory = /^\.\.\d{4}(_\d\d){5}\.\w+$/;
@@ -54,25 +45,27 @@ export async function writeAtomically(
   payload: Payload,
   options: AtomicWriteOptions,
 ): Promise<boolean> {
-  const old = await currentDirectory(directory);
+  const isImmediate = options.isInMemory === true && payload.size <= immediateFilesMax && isMountPoint(directory);
+  const files = isImmediate ? memoryFiles : diskFiles;
+  const old = await currentDirectory(directory, files);
   if (old !== undefined && (await sameFiles(path.join(directory, old), payload))) {
-    if (isComplete(await readdir(directory, { withFileTypes: true }), old, payload)) return false;
-    await linkNames(directory, payload);
-    await removeOthers(directory, old);
+    if (isComplete(await files.entries(directory), old, payload)) return false;
+    await linkNames(directory, payload, files);
+    await removeOthers(directory, old, files);
     return true;
   }
   const fresh = `..${new Date(options.nowMs).toISOString().slice(0, 19).replace(/[-T:]/g, '_')}.${options.suffix}`;
-  await writeFiles(path.join(directory, fresh), payload, options.group).catch(async (err: unknown) => {
+  await writeFiles(path.join(directory, fresh), payload, options.group, files).catch(async (err: unknown) => {
     // Otherwise every retry would leave another copy.
     await removeTree(path.join(directory, fresh));
     throw err;
   });
   const temporary = path.join(directory, nextLink);
-  await rm(temporary, { force: true });
-  await symlink(fresh, temporary);
-  await rename(temporary, path.join(directory, dataLink));
-  await linkNames(directory, payload);
-  await removeOthers(directory, fresh);
+  await files.removeFile(temporary);
+  await files.symlink(fresh, temporary);
+  await files.rename(temporary, path.join(directory, dataLink));
+  await linkNames(directory, payload, files);
+  await removeOthers(directory, fresh, files);
   return true;
 }
 
@@ -86,8 +79,12 @@ export async function isWritten(directory: string): Promise<boolean> {
   return names.every((name) => linked.has(name));
 }
 
-async function currentDirectory(directory: string): Promise<string | undefined> {
-  return readlink(path.join(directory, dataLink)).catch(ifMissing(undefined));
+async function currentDirectory(directory: string, files = diskFiles): Promise<string | undefined> {
+  return files.readlink(path.join(directory, dataLink)).catch(ifMissing(undefined));
+}
+
+function isMountPoint(directory: string): boolean {
+  return statSync(directory).dev !== statSync(path.dirname(directory)).dev;
 }
 
 /**
@@ -96,7 +93,7 @@ async function currentDirectory(directory: string): Promise<string | undefined> 
  */
 export function holdsInMemory(directory: string, payload: Payload): boolean {
   try {
-    if (statSync(directory).dev === statSync(path.dirname(directory)).dev) return false;
+    if (!isMountPoint(directory)) return false;
     const target = readlinkSync(path.join(directory, dataLink));
     if (!isComplete(readdirSync(directory, { withFileTypes: true }), target, payload)) return false;
     const current = path.join(directory, target);
@@ -131,27 +128,36 @@ async function sameFiles(directory: string, payload: Payload): Promise<boolean> 
 }
 
 /** Creates a directory that everyone can read, regardless of the umask. With a group, it passes that group on. */
-export async function makeVolumeDirectory(directory: string, group: number | undefined): Promise<void> {
+export async function makeVolumeDirectory(
+  directory: string,
+  group: number | undefined,
+  files = diskFiles,
+): Promise<void> {
   try {
-    await mkdir(directory);
+    await files.mkdir(directory);
   } catch (err) {
     if (errorCode(err) === 'EEXIST') return;
     if (!isNotFound(err)) throw err;
-    await makeVolumeDirectory(path.dirname(directory), group);
-    await mkdir(directory);
+    await makeVolumeDirectory(path.dirname(directory), group, files);
+    await files.mkdir(directory);
   }
-  if (group !== undefined) await chown(directory, -1, group);
-  await chmod(directory, group === undefined ? 0o755 : 0o2755);
+  if (group !== undefined) await files.chown(directory, -1, group);
+  await files.chmod(directory, group === undefined ? 0o755 : 0o2755);
 }
 
-async function writeFiles(directory: string, payload: Payload, group: number | undefined): Promise<void> {
-  await makeVolumeDirectory(directory, group);
+async function writeFiles(
+  directory: string,
+  payload: Payload,
+  group: number | undefined,
+  files: VolumeFiles,
+): Promise<void> {
+  await makeVolumeDirectory(directory, group, files);
   for (const [name, file] of payload) {
     const target = path.join(directory, name);
-    if (name.includes('/')) await makeVolumeDirectory(path.dirname(target), group);
-    await writeFile(target, file.content, { mode: file.mode });
-    await chmod(target, file.mode);
-    if (group !== undefined || file.user !== undefined) await chown(target, file.user ?? -1, group ?? -1);
+    if (name.includes('/')) await makeVolumeDirectory(path.dirname(target), group, files);
+    await files.writeFile(target, file.content, file.mode);
+    await files.chmod(target, file.mode);
+    if (group !== undefined || file.user !== undefined) await files.chown(target, file.user ?? -1, group ?? -1);
   }
 }
 
@@ -168,25 +174,25 @@ function isComplete(entries: readonly Dirent[], current: string, payload: Payloa
 }
 
 /** Removes old and unfinished data directories, because containers can read hidden directories too. */
-async function removeOthers(directory: string, current: string): Promise<void> {
-  for (const name of await readdir(directory))
+async function removeOthers(directory: string, current: string, files: VolumeFiles): Promise<void> {
+  for (const { name } of await files.entries(directory))
     if (name === nextLink || (dataDirectory.test(name) && name !== current))
       await removeTree(path.join(directory, name));
 }
 
 /** Removing a mount point would detach its mount in every container, so this removes only links into `..data`. */
-async function linkNames(directory: string, payload: Payload): Promise<void> {
+async function linkNames(directory: string, payload: Payload, files: VolumeFiles): Promise<void> {
   const wanted = topNames(payload);
-  const entries = await readdir(directory, { withFileTypes: true });
+  const entries = await files.entries(directory);
   const present = new Set(entries.map(({ name }) => name));
   for (const [name, user] of wanted) {
     if (present.has(name)) continue;
-    await symlink(path.join(dataLink, name), path.join(directory, name));
-    if (user !== undefined) await lchown(path.join(directory, name), user, -1);
+    await files.symlink(path.join(dataLink, name), path.join(directory, name));
+    if (user !== undefined) await files.lchown(path.join(directory, name), user, -1);
   }
   for (const entry of entries) {
     if (!entry.isSymbolicLink() || wanted.has(entry.name)) continue;
     const link = path.join(directory, entry.name);
-    if ((await readlink(link)) === path.join(dataLink, entry.name)) await unlink(link);
+    if ((await files.readlink(link)) === path.join(dataLink, entry.name)) await files.removeFile(link);
   }
 }

@@ -70,7 +70,7 @@ export class LiveVolumes {
     await chmod(directory, (isInMemory ? 0o1777 : 0o777) | (group === undefined ? 0 : 0o2000));
     await makeMountPoints(pod, volume.name, directory);
     const suffix = String(randomInt(random, 0, 2 ** 32));
-    await writeAtomically(directory, files, { nowMs: clock.nowMs(), suffix, group });
+    await writeAtomically(directory, files, { nowMs: clock.nowMs(), suffix, group, isInMemory });
   }
 
   async #payload(live: LiveVolume): Promise<Payload> {

@@ -91,9 +91,15 @@ function isInside(directory: string): (mount: MountPoint) => boolean {
   return ({ path }) => path === directory || path.startsWith(prefix);
 }
 
-/** Synchronous inside: no disk is involved, and the kernel returns only one page for each call of the thread pool. */
-async function mounts(): Promise<readonly MountPoint[]> {
-  return readMountinfo(readFileSync('/proc/self/mountinfo', 'utf8'));
+/**
+ * Returns all mounts, or at least those at or under `directory`. Synchronous inside: no disk is involved, and the
+ * kernel returns only one page for each call of the thread pool.
+ */
+async function mounts(directory = '/'): Promise<readonly MountPoint[]> {
+  // Each pod adds several mounts, so only the lines that can match are parsed. Other characters may be escaped.
+  const [prefix = ''] = /^[\w/.~-]*/.exec(directory) ?? [];
+  const lines = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
+  return readMountinfo(lines.filter((line) => line.includes(prefix)).join('\n'));
 }
 
 /**
@@ -109,10 +115,10 @@ async function listedPath(target: string): Promise<string> {
 /** Returns the mount points at or under `directory`, deepest first. They start with `directory` as it is written. */
 export async function mountPointsBelow(
   directory: string,
-  table: () => Promise<readonly MountPoint[]> = mounts,
+  table: (directory: string) => Promise<readonly MountPoint[]> = mounts,
 ): Promise<readonly string[]> {
   const listed = await listedPath(directory);
-  return (await table())
+  return (await table(listed))
     .filter(isInside(listed))
     .map((mount) => path.join(directory, path.relative(listed, mount.path)))
     .reverse();
