@@ -110,7 +110,10 @@ export function connectVerified(requested: VerifiedOptions, name = requested.ser
 
 function startHandshake(requested: VerifiedOptions, name: string | undefined): TLSSocket {
   // As in Go, an IP address is verified, but not sent as the server name. Node.js 26 would throw.
-  const options = isIP(requested.servername ?? '') === 0 ? requested : { ...requested, servername: '' };
+  // Most components have no server name, and the first `isIP` of anything but an IPv4 address takes milliseconds.
+  const { servername = '' } = requested;
+  const isAddress = servername !== '' && isIP(servername) !== 0;
+  const options = isAddress ? { ...requested, servername: '' } : requested;
   const { ca, session: _, ...rest } = options;
   const checkServerIdentity: ConnectionOptions['checkServerIdentity'] = (host, certificate) =>
     checkServerName(name ?? host, certificate);
