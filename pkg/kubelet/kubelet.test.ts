@@ -226,6 +226,19 @@ test('a busy runtime causes no status writes that the next one replaces', async 
   expect(calls().api['patch pods/status']).toBe(2);
 });
 
+test("a deleted pod's state is read before and after it stops, and after its removal", async () => {
+  await run({ web: {} });
+  let podListings = 0;
+  interceptRuntime(rig.runtime, ({ name, args, proceed }) => {
+    if (name === 'listContainers' && args[0] !== undefined) podListings++;
+    return proceed();
+  });
+  await rig.delete('web');
+  await rig.advanceSeconds(10);
+  expect(rig.runtime.named('web')).toEqual([]);
+  expect(podListings).toBe(3);
+});
+
 test('ten minutes of a crashing container: six starts with a few writes each', async () => {
   await run({ web: {} });
   for (let second = 0; second < 10 * minute; second++) {

@@ -149,8 +149,9 @@ export class PodCleanup {
   /** Removes a pod's exited containers and their logs. */
   async removeContainers({ uid, pod }: WorkRecord): Promise<void> {
     const { cache, runtime } = this.#deps;
-    await runtime.remove(await cache.refresh(uid), podLogDirectory(pod));
-    // Update the cache, so that housekeeping does not find remains of this pod.
+    // `terminate` has read the state, and nothing has started since.
+    await runtime.remove(cache.get(uid), podLogDirectory(pod));
+    // Update the cache, so that housekeeping finds only what really remains of this pod.
     await cache.refresh(uid);
   }
 }
