@@ -13,7 +13,7 @@ import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { advanceSeconds } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds, settled } from '../../client/testing/virtual-time.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import {
   certificateRotation,
@@ -120,6 +120,47 @@ test('requests a certificate for an RSA key with the usage key encipherment', as
   expect(createPrivateKey(keyPem).asymmetricKeyDetails?.modulusLength).toBe(2048);
   const [stored] = server.all(certificateSigningRequests);
   expect(stored?.spec.usages).toEqual(['digital signature', 'key encipherment', 'server auth']);
+});
+
+describe('a pending request', () => {
+  async function startRequest() {
+    const virtual = new VirtualDependencies();
+    const api = new FakeApiServer(virtual);
+    const client = new MemoryTransport(api).client(virtual);
+    const request = { signer: 'kubernetes.io/kubelet-serving', nodeName: 'w1' } as const;
+    const result = requestCertificate(client, request, virtual, new AbortController().signal);
+    const { metadata } = await until(() => api.all(certificateSigningRequests)[0]);
+    await settled();
+    const name = metadata.name ?? '';
+    const sign = (): unknown =>
+      api.change(certificateSigningRequests, name, (pending) => ({
+        ...pending,
+        status: { certificate: base64('pem') },
+      }));
+    return { clock: virtual.clock, api, name, sign, result };
+  }
+
+  test('is answered as soon as it is signed, without any time passing', async () => {
+    const { sign, result } = await startRequest();
+    sign();
+    expect((await result).certPem).toBe('pem');
+  });
+
+  test('is read again after its watch has been cut', async () => {
+    const { clock, api, sign, result } = await startRequest();
+    api.cutWatches();
+    sign();
+    await advanceSeconds(clock, 3);
+    expect((await result).certPem).toBe('pem');
+  });
+
+  test('fails when it is deleted', async () => {
+    const { clock, api, name, result } = await startRequest();
+    const failure = result.catch((err: unknown) => err);
+    api.remove(certificateSigningRequests, name);
+    await advanceSeconds(clock, 3);
+    expect(await failure).toMatchObject({ code: 'notFound' });
+  });
 });
 
 describe('rotation', () => {

@@ -9,12 +9,15 @@ import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
+import { linkSignal } from '../../base/signals.ts';
 import { replaceFileSync } from '../../base/files/replace-file.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { type ClientConfig, loadKubeconfig, type TextSource } from '../../client/kubeconfig.ts';
+import type { Persisted } from '../../client/resource.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
+import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 export interface CertificatePaths {
@@ -32,8 +35,8 @@ export interface CertifiedConfig extends ClientConfig {
 
 export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving';
 
-/** Poll early: client CSRs are approved automatically. Other CSRs need manual approval. */
-const pollMs = { first: 50, most: 5_000 };
+/** A CSR that needs manual approval is read again after this time, in case its watch has died. */
+const watchMs = 60_000;
 const retryMs = 2_000;
 /** Upstream's delays between requests for a certificate. */
 export const certificateBackoff = { baseMs: retryMs, factor: 2, maxMs: 32_000, jitter: 0.1 };
@@ -89,9 +92,7 @@ export async function requestCertificate(
     { signal },
   );
   const name = made.metadata.name;
-  const untilMs = deps.clock.monotonicMs() + requestMsMax;
-  for (let waitMs = pollMs.first; deps.clock.monotonicMs() < untilMs; waitMs = Math.min(waitMs * 1.5, pollMs.most)) {
-    const { status } = await client.get(certificateSigningRequests, { name }, { signal });
+  for await (const { status } of statesOfRequest(client, made, deps, signal)) {
     const rejected = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
     if (rejected !== undefined)
       throw new KubeletError(
@@ -100,9 +101,41 @@ export async function requestCertificate(
       );
     if (status?.certificate !== undefined && status.certificate !== '')
       return { certPem: Buffer.from(status.certificate, 'base64').toString('utf8'), keyPem };
-    await sleep(deps.clock, waitMs, { signal });
   }
   throw new KubeletError('timeout', `timed out waiting for certificate request ${name} to be approved`);
+}
+
+/** Yields a CSR whenever it may have changed, until it is too old. Rejects if it has been deleted. */
+async function* statesOfRequest(
+  client: ApiClient,
+  created: Persisted<CertificateSigningRequest>,
+  { clock, logger }: ClientDependencies,
+  signal: AbortSignal,
+): AsyncGenerator<CertificateSigningRequest> {
+  const { name } = created.metadata;
+  const untilMs = clock.monotonicMs() + requestMsMax;
+  let request = created;
+  while (clock.monotonicMs() < untilMs) {
+    yield request;
+    const { resourceVersion } = request.metadata;
+    const query = { fieldSelector: `metadata.name=${name}`, resourceVersion };
+    const link = linkSignal(signal);
+    const timer = clock.after(watchMs, () => link.abort(new Error('the watch has lasted long enough')));
+    try {
+      for await (const { type, object } of client.watch(certificateSigningRequests, query, { signal: link.signal })) {
+        if (type === 'DELETED') break;
+        yield object;
+      }
+    } catch (err) {
+      signal.throwIfAborted();
+      logger.debug({ name, cause: errorMessage(err) }, 'stopped watching the certificate request');
+    } finally {
+      timer.cancel();
+      link.unlink();
+    }
+    await sleep(clock, retryMs, { signal });
+    request = await client.get(certificateSigningRequests, { name }, { signal });
+  }
 }
 
 /**

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
@@ -14,7 +15,8 @@ const day = 24 * 3600;
 class Cluster {
   readonly requests: CertificateSigningRequest[] = [];
   reads = 0;
-  certificate = '';
+  #certificate = '';
+  readonly #changes = new EventEmitter();
   readonly client = {
     create: (_: unknown, request: CertificateSigningRequest) => {
       this.requests.push(request);
@@ -22,9 +24,24 @@ class Cluster {
     },
     get: () => {
       this.reads++;
-      return Promise.resolve({ status: { certificate: Buffer.from(this.certificate).toString('base64') } });
+      return Promise.resolve(this.#stored());
     },
+    watch: (_resource: unknown, _query: unknown, { signal }: { readonly signal: AbortSignal }) => this.#watch(signal),
   } as unknown as ApiClient;
+
+  sign(certPem: string): void {
+    this.#certificate = Buffer.from(certPem).toString('base64');
+    this.#changes.emit('signed');
+  }
+
+  #stored(): object {
+    return { metadata: {}, status: { certificate: this.#certificate } };
+  }
+
+  async *#watch(signal: AbortSignal): AsyncGenerator<object> {
+    if (this.#certificate === '') await once(this.#changes, 'signed', { signal });
+    yield { type: 'MODIFIED', object: this.#stored() };
+  }
 }
 
 test('requests a certificate until it is approved, and again before it expires', async () => {
@@ -40,7 +57,7 @@ test('requests a certificate until it is approved, and again before it expires',
     const ca = await createCa('ca', nowMs, nowMs + 100 * day * 1000);
     const times = { notBeforeMs: nowMs, notAfterMs: nowMs + 10 * day * 1000 };
     const subject = { commonName: 'system:node:w1', dnsNames: ['w1'], ipAddresses: names.addresses };
-    cluster.certificate = (await createCertificate(ca, { ...subject, ...times, usages: ['server auth'] })).certPem;
+    cluster.sign((await createCertificate(ca, { ...subject, ...times, usages: ['server auth'] })).certPem);
   };
 
   // Key generation takes real time.
@@ -52,8 +69,8 @@ test('requests a certificate until it is approved, and again before it expires',
   expect(cluster.requests.map(({ spec }) => [spec.signerName, spec.usages])).toEqual([
     ['kubernetes.io/kubelet-serving', ['digital signature', 'server auth']],
   ]);
-  // The first certificate is polled for every 5 s.
-  expect(cluster.reads).toBeLessThan(135);
+  // The first certificate is watched, and read once a minute.
+  expect(cluster.reads).toBeLessThan(11);
   expect(signedPair(names, clock.nowMs())).toBeUndefined();
 
   await sign();
