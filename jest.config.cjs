@@ -5,7 +5,25 @@ const { stageDirectories, stageOfPath } = require('./test/support/runner/directo
 // Otherwise each test file that bundles something leaves an esbuild process behind until the last test has run.
 process.env.ESBUILD_WORKER_THREADS = '0';
 
-const esmPackages = '@kubernetes|openid-client|oauth4webapi|jsonpath-plus|jose|@peculiar|re2js|@noble|@hexagon';
+const esmPackages = [
+  '@hexagon',
+  '@kubernetes',
+  '@noble',
+  '@peculiar',
+  'agent-base',
+  'asn1js',
+  'fast-check',
+  'jose',
+  'jsonpath-plus',
+  'oauth4webapi',
+  'openid-client',
+  'pure-rand',
+  'pvtsutils',
+  'pvutils',
+  're2js',
+  'socks-proxy-agent',
+  'tsyringe',
+].join('|');
 const swc = {
   jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
   module: { type: 'commonjs' },
@@ -29,7 +47,7 @@ function project(displayName, { timeoutMs = 120_000, alsoRuns = [], exclude = []
     runtime: '<rootDir>/test/support/runner/runtime.cjs',
     globals: { testTimeoutMs: timeoutMs },
     transform: { '^.+\\.(ts|js|mjs)$': ['@swc/jest', swc] },
-    transformIgnorePatterns: [`/node_modules/(?!(${esmPackages}|pvtsutils|pvutils|asn1js|tsyringe)/)`],
+    transformIgnorePatterns: [`/node_modules/(?!(${esmPackages})/)`],
     moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json'],
     cacheDirectory: '<rootDir>/.cache/jest',
     ...settings,

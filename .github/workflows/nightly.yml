@@ -44,7 +44,7 @@ jobs:
           - { stage: oracles, go: true }
           - { stage: differential, go: true, micromamba: true }
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host
       # Nodes mount overlays, which cannot be stored on the container's own overlay.
       volumes: [/tmp, /var/tmp, '/lib/modules:/lib/modules:ro']
@@ -58,7 +58,7 @@ jobs:
       - if: matrix.go
         uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - if: matrix.micromamba
         uses: mamba-org/setup-micromamba@v2
@@ -84,7 +84,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       # Debian updates a pinned package in most weeks, and that is no fault of the commit.
@@ -103,7 +103,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: |

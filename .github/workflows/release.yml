@@ -29,7 +29,7 @@ jobs:
       matrix:
         arch: [x64, arm64]
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host
     steps:
       - uses: actions/checkout@v5
@@ -63,7 +63,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/download-artifact@v7
         with:
           pattern: packages-*

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withinWork } from '../base/work.ts';
 import { unifiedDiff } from './line-diff.ts';
 import { quickMatches } from './quick-line-matches.ts';
@@ -15,9 +15,9 @@ test('a diff with many scattered changes fits the step budget, and shows only th
   expect(diff.match(/^\+/gm)).toHaveLength(20_001);
 });
 
-test('quick matches are equal lines, in the order of both texts', () => {
+test('quick matches are equal lines, in the order of both texts', async () => {
   const text = fc.array(fc.constantFrom(...'aaabbcdefghijkl'), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       let end = { a: 0, b: 0 };
       for (const match of quickMatches(a, b, [0, a.length, 0, b.length])) {

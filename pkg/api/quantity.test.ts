@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addQuantities,
   canonicalQuantity,
@@ -80,8 +80,8 @@ describe('quantity', () => {
     .tuple(fc.bigInt({ min: -(10n ** 9n), max: 10n ** 9n }), fc.constantFrom('', 'm', 'k', 'Ki', 'Mi', 'G', 'u', 'n'))
     .map(([value, suffix]) => `${String(value)}${suffix}`);
 
-  test('formatting canonical text returns the same string, and keeps the value', () => {
-    fc.assert(
+  test('formatting canonical text returns the same string, and keeps the value', async () => {
+    await fc.assert(
       fc.property(quantity, (text) => {
         const canonical = canonicalQuantity(text);
         expect(canonicalQuantity(canonical)).toBe(canonical);
@@ -90,8 +90,8 @@ describe('quantity', () => {
     );
   });
 
-  test('subtraction reverses addition, and the order is that of the numbers', () => {
-    fc.assert(
+  test('subtraction reverses addition, and the order is that of the numbers', async () => {
+    await fc.assert(
       fc.property(quantity, quantity, (left, right) => {
         expect(compareQuantities(subtractQuantities(addQuantities(left, right), right), left)).toBe(0);
         const [a, b] = [parseQuantity(left).nano, parseQuantity(right).nano];
@@ -100,8 +100,8 @@ describe('quantity', () => {
     );
   });
 
-  test('any string either parses or fails with QuantityError', () => {
-    fc.assert(
+  test('any string either parses or fails with QuantityError', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         try {
           formatQuantity(parseQuantity(text));

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonText, keepText, textOf } from './json-text.ts';
 
 describe('jsonText', () => {
-  test('equals JSON.stringify for ordinary values', () => {
-    fc.assert(
+  test('equals JSON.stringify for ordinary values', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom(undefined, 2), (value, indent) => {
         expect(JSON.parse(jsonText(value, indent))).toEqual(JSON.parse(JSON.stringify(value)));
       }),

@@ -136,7 +136,7 @@ function indented(json: string, indent: number): string {
 /** Applies `change` to the parts of a JSON text outside its strings. */
 function mapOutsideStrings(json: string, change: (part: string) => string): string {
   let result = '';
-  for (let at = 0; at < json.length; ) {
+  for (let at = 0; at < json.length;) {
     const quote = json.indexOf('"', at);
     if (quote < 0) return result + change(json.slice(at));
     const end = endOfString(json, quote);

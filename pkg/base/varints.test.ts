@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FieldReader, varintBytes, wideVarint, wideVarintBytes, writeVarint } from './varints.ts';
 
 const int64 = fc.oneof(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n }), fc.bigInt({ min: 0n, max: 300n }));
@@ -12,8 +12,8 @@ test.each([
   expect(wideVarint(value).toString('hex')).toBe(hex);
 });
 
-test('a 64-bit number round-trips', () => {
-  fc.assert(
+test('a 64-bit number round-trips', async () => {
+  await fc.assert(
     fc.property(int64, (value) => {
       const bytes = wideVarint(value);
       expect(wideVarintBytes(value)).toBe(bytes.length);
@@ -22,8 +22,8 @@ test('a 64-bit number round-trips', () => {
   );
 });
 
-test('a number below 2^49 has the same encoding as a bigint, and round-trips', () => {
-  fc.assert(
+test('a number below 2^49 has the same encoding as a bigint, and round-trips', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), (large) => {
       const value = large % 2 ** 49;
       const out = Buffer.alloc(varintBytes(value));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sweepSize } from '../base/testing/sweep-size.ts';
 import { compile, perCallCostLimit } from './compile.ts';
 import { declareEnvironment } from './environment.ts';
@@ -167,8 +167,8 @@ describe('properties', () => {
   const toJsonExact = (result: unknown): unknown => (typeof result === 'bigint' ? result : toJson(result as never));
   const fit = (result: bigint): bigint | string => (BigInt.asIntN(64, result) === result ? result : 'integer overflow');
 
-  test('integers have 64 bits', () => {
-    fc.assert(
+  test('integers have 64 bits', async () => {
+    await fc.assert(
       fc.property(int64, int64, (a, b) => {
         expect(value('a + b', { a, b })).toBe(fit(a + b));
         expect(value('a - b', { a, b })).toBe(fit(a - b));
@@ -183,7 +183,7 @@ describe('properties', () => {
     );
   });
 
-  test('strings are sequences of code points', () => {
+  test('strings are sequences of code points', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '👑', 'e\u0301'), maxLength: 8 });
     const part = fc.string({ unit: fc.constantFrom('a', 'b', '👑'), maxLength: 2 });
     const source = declareEnvironment({ variables: { s: stringType, p: stringType, i: intType } });
@@ -191,7 +191,7 @@ describe('properties', () => {
       const outcome = compile(expression, source).tryEvaluate({ s, p, i: BigInt(i) });
       return outcome.kind === 'value' ? toJson(outcome.value) : undefined;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(text, part, fc.nat(8), (s, p, i) => {
         const points = [...s];
         const needle = [...p];
@@ -211,8 +211,8 @@ describe('properties', () => {
     );
   });
 
-  test('JSON round-trips unchanged', () => {
-    fc.assert(
+  test('JSON round-trips unchanged', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (json) => {
         const whole = JSON.parse(JSON.stringify(json)) as unknown;
         expect(toJson(compile('x', environment).evaluate({ x: toCel(whole) }))).toEqual(whole);
@@ -222,7 +222,7 @@ describe('properties', () => {
     );
   });
 
-  test('the compiler throws only CelErrors, for any string', () => {
+  test('the compiler throws only CelErrors, for any string', async () => {
     const piece = fc.constantFrom(
       'x',
       's',
@@ -260,7 +260,7 @@ describe('properties', () => {
       '=',
       '\\',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
         expect(typeof rejection(pieces.join(''))).toBe('string');
       }),
@@ -268,7 +268,7 @@ describe('properties', () => {
     );
   });
 
-  test('the estimate is never below the cost at run time', () => {
+  test('the estimate is never below the cost at run time', async () => {
     const rules = [
       'l.all(i, i > 0)',
       'l.exists(i, i > 5)',
@@ -286,7 +286,7 @@ describe('properties', () => {
       variables: { s: { kind: 'string', maxSize: 30 }, l: { kind: 'list', element: intType, maxSize: 8 } },
     });
     const programs = rules.map((rule) => compile(rule, bounded));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ maxLength: 30 }), fc.array(fc.integer(), { maxLength: 8 }), (s, l) => {
         for (const program of programs)
           expect(program.tryEvaluate({ s, l: toCel(l, listOf(intType)) }).cost).toBeLessThanOrEqual(

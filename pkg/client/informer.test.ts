@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
@@ -236,7 +236,7 @@ describe('informer', () => {
       }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         await withRig(async (rig) => {
           for (const action of steps) {
             if (action.kind === 'put') rig.put(action.name, action.color);

@@ -20,7 +20,7 @@ export function estimateTimes(changes: readonly Change[], isEstimated: (change: 
   let floor = first;
   const ordered = known.map((time) => (floor = Math.max(floor, time)));
   const estimated = [...changes];
-  for (let index = 0; index < changes.length; ) {
+  for (let index = 0; index < changes.length;) {
     const second = Math.floor((ordered[index] as number) / 1000);
     let end = index + 1;
     const follows = (at: number): boolean =>

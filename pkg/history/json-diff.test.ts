@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { diffJson, applyJsonDiff } from './json-diff.ts';
 
 test('contains only the fields that differ', () => {
@@ -7,9 +7,9 @@ test('contains only the fields that differ', () => {
   expect(diffJson({ a: [1, 2] }, { a: [1] })).toEqual({ a: [[1]] });
 });
 
-test('applying a diff restores the new value', () => {
+test('applying a diff restores the new value', async () => {
   const json = fc.jsonValue({ maxDepth: 4 }).map((value): unknown => JSON.parse(JSON.stringify(value)));
-  fc.assert(
+  await fc.assert(
     fc.property(json, json, (before, after) => {
       const reuse: unknown = JSON.parse(JSON.stringify({ difference: diffJson(before, after) }));
       const { difference } = reuse as { readonly difference?: ReturnType<typeof diffJson> };

@@ -106,7 +106,7 @@ export async function downloadUrl(
     return true;
   };
   try {
-    for (let furthest = 0; ; )
+    for (let furthest = 0; ;)
       try {
         return await attempt();
       } catch (cause) {

@@ -26,7 +26,7 @@ function packetSizes(bytes: Buffer): readonly [header: number, body: number] {
 function packetsOf(armored: string): readonly Packet[] {
   const lines = armored.split(/\r?\n/).filter((line) => /^[A-Za-z0-9+/]+={0,2}$/.test(line));
   const packets: Packet[] = [];
-  for (let rest = Buffer.from(lines.join(''), 'base64'); rest.length > 0; ) {
+  for (let rest = Buffer.from(lines.join(''), 'base64'); rest.length > 0;) {
     const [first, [header, size]] = [rest.readUInt8(0), packetSizes(rest)];
     const tag = (first & 0x40) === 0 ? (first >> 2) & 0xf : first & 0x3f;
     packets.push({ tag, body: rest.subarray(header, header + size) });

@@ -48,7 +48,7 @@ async function locateData(file: string): Promise<readonly [offset: number, bytes
   const handle = await open(file);
   try {
     const header = Buffer.alloc(60);
-    for (let at = 8; (await handle.read(header, 0, 60, at)).bytesRead === 60; ) {
+    for (let at = 8; (await handle.read(header, 0, 60, at)).bytesRead === 60;) {
       const bytes = Number(header.toString('latin1', 48, 58));
       if (header.toString('latin1', 0, 11) === 'data.tar.xz') return [at + 60, bytes];
       at += 60 + bytes + (bytes % 2);

@@ -71,7 +71,7 @@ export class ContainerLog {
   async *read(options: LogOptions): AsyncGenerator<string> {
     const first = Math.max(0, this.#count - (options.tailLines ?? Infinity));
     let left = options.limitBytes ?? Infinity;
-    for (let next = first; ; ) {
+    for (let next = first; ;) {
       for (const { order, atMs, text } of this.#lines.slice()) {
         if (order < next) continue;
         next = order + 1;

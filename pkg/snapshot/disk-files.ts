@@ -90,7 +90,7 @@ export async function extractDiskFiles(
     }
     if (failure === undefined) parser.end();
   } catch (cause) {
-    const fix = 'install zstd, or use Node.js 22.15 or later';
+    const fix = 'install zstd';
     failure = isNotFound(cause) ? new SavedFileError(`${file} is compressed with zstd`, fix, { cause }) : cause;
   }
   if (failure === undefined) return names;

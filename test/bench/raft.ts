@@ -41,7 +41,7 @@ function createCluster(): ReadonlyMap<MemberId, Raft> {
 
 /** Runs all members until none has anything left to do. */
 function settle(cluster: ReadonlyMap<MemberId, Raft>): void {
-  for (let wire: Message[] = []; wire.length > 0 || [...cluster.values()].some((raft) => raft.hasReady()); ) {
+  for (let wire: Message[] = []; wire.length > 0 || [...cluster.values()].some((raft) => raft.hasReady());) {
     for (const message of wire.splice(0)) cluster.get(message.to)?.step(message);
     for (const raft of cluster.values()) {
       if (!raft.hasReady()) continue;

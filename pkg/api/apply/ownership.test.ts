@@ -362,8 +362,8 @@ describe('for any configuration', () => {
       }),
     );
 
-  test('a second apply of the same configuration changes nothing', () => {
-    check(
+  test('a second apply of the same configuration changes nothing', async () => {
+    await check(
       property(config(''), (wanted) => {
         const once = applied(podType, undefined, wanted, 'm');
         const twice = applied(podType, once, wanted, 'm', false, { now: '2026-02-02T00:00:00Z' });
@@ -373,7 +373,7 @@ describe('for any configuration', () => {
   });
 
   // Empty maps are one value that both would own.
-  test('the order of appliers with different fields does not matter', () => {
+  test('the order of appliers with different fields does not matter', async () => {
     const unordered = (object: JsonObject): unknown => ({
       labels: metadataOf(object)['labels'],
       managedFields: fieldsOf(object),
@@ -381,7 +381,7 @@ describe('for any configuration', () => {
         String(a['name']) < String(b['name']) ? -1 : 1,
       ),
     });
-    check(
+    await check(
       property(config('x', 1), config('y', 1), (one, other) => {
         const oneFirst = applied(podType, applied(podType, undefined, one, 'm1'), other, 'm2');
         const otherFirst = applied(podType, applied(podType, undefined, other, 'm2'), one, 'm1');
@@ -390,8 +390,8 @@ describe('for any configuration', () => {
     );
   });
 
-  test('force never conflicts, and each field that it changed has one owner', () => {
-    check(
+  test('force never conflicts, and each field that it changed has one owner', async () => {
+    await check(
       property(config(''), config(''), (one, other) => {
         const live = applied(podType, undefined, one, 'm1');
         const forced = applied(podType, live, other, 'm2', true);
@@ -403,8 +403,8 @@ describe('for any configuration', () => {
     );
   });
 
-  test('applying an empty configuration removes the fields that only this applier owned', () => {
-    check(
+  test('applying an empty configuration removes the fields that only this applier owned', async () => {
+    await check(
       property(config(''), (wanted) => {
         const none = applied(
           podType,

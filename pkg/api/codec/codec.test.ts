@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { JsonObject } from '../../base/json.ts';
 import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { orderFields } from './canonical.ts';
@@ -232,14 +232,14 @@ describe('errors', () => {
     ).toBe('too-deep');
   });
 
-  test('corrupt bytes give a CodecError or an object, never another error', () => {
+  test('corrupt bytes give a CodecError or an object, never another error', async () => {
     const whole = encodeObject({
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { name: 'a', creationTimestamp: '2026-01-02T03:04:05Z', labels: { a: 'b' } },
       spec: { containers: [{ name: 'c', resources: { limits: { cpu: '1' } } }] },
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 5), fc.nat(255), fc.nat(255), (at, one, two) => {
         const damaged = Buffer.from(whole);
         damaged[4 + at] = one;
@@ -250,8 +250,8 @@ describe('errors', () => {
     );
   });
 
-  test('integers of every size round-trip', () => {
-    fc.assert(
+  test('integers of every size round-trip', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         const spec = decodeMessage(
           'io.k8s.api.core.v1.PodSpec',

@@ -102,7 +102,7 @@ export function* listSlices(
     metaHeader,
     meta,
   ]);
-  for (let start = 0; start < items.length || head !== undefined; ) {
+  for (let start = 0; start < items.length || head !== undefined;) {
     let end = start;
     let size = head?.length ?? 0;
     for (; end < items.length && (end === start || size < sliceBytes); end++)

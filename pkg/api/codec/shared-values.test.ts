@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { recordedFacts } from '../../base/testing/recorded.ts';
 import { decodeObject, encodeObject, isEnvelope } from './codec.ts';
 import { SharedMessages } from './shared-values.ts';
@@ -18,11 +18,11 @@ test('pods share their equal parts, and keep the others', () => {
   expect(decoded[2]?.spec.tolerations[0]).toBe(decoded[1]?.spec.tolerations[0]);
 });
 
-test('messages with the same hash stay apart', () => {
+test('messages with the same hash stay apart', async () => {
   const shared = new SharedMessages();
   // "Aa" and "BB" have the same hash.
   const keys = fc.array(fc.constantFrom('AaAa', 'AaBB', 'BBAa', 'BBBB', 'é', 'Ã©'), { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(keys, (all) => {
       for (const key of all) {
         const given = pod('web', key);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonText, textOf } from '../../base/json-text.ts';
 import { canonicalObject, decodeTyped } from './decode.ts';
 import { DecodeError } from './errors.ts';
@@ -10,8 +10,8 @@ const decode = (typeName: string, text: string): ReturnType<typeof decodeTyped> 
   decodeTyped(typeName, parseJson(text));
 
 describe('parseJson', () => {
-  test('accepts what JSON.parse accepts', () => {
-    fc.assert(
+  test('accepts what JSON.parse accepts', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         expect(JSON.parse(jsonText(plainValue(parseJson(text).value)))).toEqual(JSON.parse(text));
       }),

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { memberText } from './member-text.ts';
 
 describe('memberText', () => {
-  test('finds every value of any document', () => {
-    fc.assert(
+  test('finds every value of any document', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), fc.constantFrom(undefined, 1), (document, indent) => {
         const json = JSON.stringify(document, undefined, indent);
         const visit = (value: unknown, path: readonly (string | number)[]): void => {

@@ -27,7 +27,7 @@ export class JsonPathSyntaxError extends Error {
 /** Parses a template of literal text and actions in braces. Returns the nodes of each. Throws JsonPathSyntaxError. */
 export function parseTemplate(template: string): readonly (readonly PathNode[])[] {
   const actions: (readonly PathNode[])[] = [];
-  for (let at = 0; at < template.length; ) {
+  for (let at = 0; at < template.length;) {
     const open = template.indexOf('{', at);
     if (open !== at) {
       const end = open < 0 ? template.length : open;

@@ -11,7 +11,7 @@ const attempt = <T>(read: () => T): T | 'invalid' => {
   }
 };
 
-test('a time in the canonical form is read like the same time with a zone', () => {
+test('a time in the canonical form is read like the same time with a zone', async () => {
   const digits = (max: number, length = 2): fc.Arbitrary<string> =>
     fc.nat(max).map((value) => String(value).padStart(length, '0'));
   const parts = fc.tuple(
@@ -23,7 +23,7 @@ test('a time in the canonical form is read like the same time with a zone', () =
     digits(60),
     digits(999_999, 6),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(parts, fc.boolean(), ([year, month, day, hour, minute, second, fraction], micro) => {
       const local = `${year}-${month}-${day}T${hour}:${minute}:${second}${micro ? `.${fraction}` : ''}`;
       const [canonical, zoned] = [`${local}Z`, `${local}+00:00`];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { parseJson } from '../decode/json-text.ts';
 import { applyJsonPatch, strictJsonPatch } from './json-patch.ts';
@@ -16,8 +16,8 @@ const { document } = fc.letrec<{ document: JsonObject; value: JsonValue }>((tie)
 }));
 
 describe('merge patch', () => {
-  test('the patch between two documents turns one into the other, and applying it again changes nothing', () => {
-    fc.assert(
+  test('the patch between two documents turns one into the other, and applying it again changes nothing', async () => {
+    await fc.assert(
       fc.property(document, document, (source, target) => {
         const patch = mergePatchBetween(source, target);
         const once = applyMergePatch(source, patch);
@@ -37,8 +37,8 @@ describe('merge patch', () => {
 });
 
 describe('JSON patch', () => {
-  test('an added field can be tested, and is absent after its removal', () => {
-    fc.assert(
+  test('an added field can be tested, and is absent after its removal', async () => {
+    await fc.assert(
       fc.property(document, name, leaf, (source, key, value) => {
         const pointer = `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
         const added = applyJsonPatch(source, [
@@ -191,10 +191,10 @@ describe('strategic merge patch', () => {
     ).toThrow('list element types are not identical');
   });
 
-  test('applying twice changes nothing more', () => {
+  test('applying twice changes nothing more', async () => {
     const item = fc.record({ name: fc.constantFrom('a', 'b', 'c', 'd'), image: fc.constantFrom('1', '2') });
     const list = fc.uniqueArray(item, { selector: (container) => container.name, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(list, list, (server, change) => {
         const patch = { spec: { containers: change } };
         const once = applyStrategicMergePatch({ spec: { containers: server } }, patch, pod);

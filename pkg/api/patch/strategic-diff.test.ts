@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { JsonObject } from '../../base/json.ts';
 import { strategicMergePatchBetween } from './strategic-diff.ts';
 import { applyStrategicMergePatch } from './strategic-merge.ts';
@@ -47,8 +47,8 @@ const podDocument = some({
 });
 
 describe('the strategic merge patch between two documents', () => {
-  test('turns one into the other; it is undefined between equal documents', () => {
-    fc.assert(
+  test('turns one into the other; it is undefined between equal documents', async () => {
+    await fc.assert(
       fc.property(podDocument, podDocument, (source, target) => {
         const patch = strategicMergePatchBetween(source, target, pod);
         const result = applyStrategicMergePatch(source, patch, pod);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matchesFields, parseFieldSelector } from './field-selector.ts';
 import {
   type Requirement,
@@ -37,18 +37,18 @@ function plainly({ key: k, operator, values }: Requirement, own: Readonly<Record
 }
 
 describe('label selectors', () => {
-  test('match like a simple model of their requirements', () => {
-    fc.assert(
+  test('match like a simple model of their requirements', async () => {
+    await fc.assert(
       fc.property(fc.array(requirement, { maxLength: 4 }), labels, (terms, own) => {
         expect(matchesLabels(terms, own)).toBe(terms.every((term) => plainly(term, own)));
       }),
     );
   });
 
-  test('round-trip through their text', () => {
+  test('round-trip through their text', async () => {
     // A name that is also a keyword cannot stand alone after a comma in every position; upstream parses it as a name
     // there, too.
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(requirement, { maxLength: 4 }), labels, (terms, own) => {
         expect(matchesLabels(parseLabelSelector(formatSelector(terms)), own)).toBe(matchesLabels(terms, own));
       }),
@@ -81,8 +81,8 @@ describe('label selectors', () => {
     expect(matchesLabels([{ key: 'constructor', operator: '!', values: [] }], {})).toBe(true);
   });
 
-  test('any string parses or fails with SelectorError', () => {
-    fc.assert(
+  test('any string parses or fails with SelectorError', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', 'in', ' ', ',', '=', '!', '(', ')', '>', '<', '/', 'notin', '1') }),
         (text) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { definitionErrors as definitionSteps } from '../kinds/apiextensions/definition-errors.ts';
@@ -91,8 +91,8 @@ describe('pruning', () => {
     expect(unknown).toEqual(['spec.keep.d.u', 'spec.list[0].y', 'spec.map.k.w', 'spec.z', 'x']);
   });
 
-  test('pruning a pruned value changes nothing', () => {
-    fc.assert(
+  test('pruning a pruned value changes nothing', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (spec) => {
         const once = pruneObject({ spec: spec as JsonValue }, schema);
         const twice = pruneObject(once.value, schema);
@@ -192,8 +192,8 @@ describe('values', () => {
     expect(texts(valueErrors({ properties: { s: schema } }, { s: value }))).toEqual(errors);
   });
 
-  test('an unchanged list causes no errors', () => {
-    fc.assert(
+  test('an unchanged list causes no errors', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.jsonValue()), (value) => {
         expect(valueErrors({ type: 'string', maxLength: 1 }, value as JsonValue, { old: value as JsonValue })).toEqual(
           [],

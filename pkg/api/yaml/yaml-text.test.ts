@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import type { JsonValue } from '../../base/json.ts';
 import { yamlText } from './yaml-text.ts';
@@ -21,12 +21,12 @@ test('the document ends in one line break, also after a string that ends in seve
   expect(yamlText({ a: 'x' })).toBe('a: x\n');
 });
 
-test('written documents can be parsed', () => {
+test('written documents can be parsed', async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', ' ', '\n', ':', '#', '-', '"', "'", '1', '\\', '\u{1f600}', '\t'),
     maxLength: 30,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.dictionary(
         fc.string({ unit: fc.constantFrom('a', 'b', '-'), minLength: 1, maxLength: 4 }),

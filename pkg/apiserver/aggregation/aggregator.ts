@@ -140,7 +140,7 @@ export class Aggregator implements Runnable {
   async start(registration: Registration, signal: AbortSignal): Promise<Registration> {
     const { clock } = this.#deps;
     if (registration.service !== undefined) await this.#onDemand.start(registration.service);
-    for (const deadlineMs = clock.monotonicMs() + startMs; clock.monotonicMs() < deadlineMs; ) {
+    for (const deadlineMs = clock.monotonicMs() + startMs; clock.monotonicMs() < deadlineMs;) {
       const latest = this.#registrations.get(registration.name);
       if (latest === undefined) break;
       if (!latest.onDemand) return latest;

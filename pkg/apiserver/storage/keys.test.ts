@@ -3,13 +3,13 @@ import { compareKeyText, keyText, parseKeyText, storeKey, withoutRevision } from
 import { contractNodes, contractPods } from './storage.contract.ts';
 
 describe('keys', () => {
-  test('keys are ordered by UTF-8 bytes, surrogates included', () => {
+  test('keys are ordered by UTF-8 bytes, surrogates included', async () => {
     const text = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 6 }),
       fc.stringMatching(/^[a-c/.-]{0,6}$/),
       fc.constantFrom('\uffff', '\u{10000}', '\ue000', 'a\u{1f600}', 'a\uff00'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (a, b) => {
         expect(Math.sign(compareKeyText(a, b))).toBe(Buffer.compare(Buffer.from(a), Buffer.from(b)));
       }),

@@ -27,10 +27,10 @@ describe('ResourceCache', () => {
     expect(summary(seen)).toEqual(names.map((name) => `${name}@11`));
   });
 
-  test('a list by field equals a filtered list, at every revision and in every namespace', () => {
+  test('a list by field equals a filtered list, at every revision and in every namespace', async () => {
     const of = ({ object: { spec } }: Stored) => String((spec as JsonObject)['value']);
     const change = fc.record({ name: fc.constantFrom(...names), value: fc.constantFrom(0, 1, undefined) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), fc.nat(20), (changes, firstListAt) => {
         const cache = new ResourceCache({ historyEventsMax: 100, historyBytesMax: 1e6, watcherEventsMax: 100 });
         const filter = ({ spec }: JsonObject) => (spec as JsonObject)['value'] === 1;
@@ -69,7 +69,7 @@ describe('ResourceCache', () => {
       maxLength: 30,
     });
     await fc.assert(
-      fc.asyncProperty(changes, fc.integer({ min: 1, max: 12 }), async (list, eventsMax) => {
+      fc.property(changes, fc.integer({ min: 1, max: 12 }), async (list, eventsMax) => {
         // So that each of the two limits is reached in some runs.
         const cache = new ResourceCache({ historyEventsMax: eventsMax, historyBytesMax: 3000, watcherEventsMax: 100 });
         cache.reset([], 10);
@@ -201,7 +201,7 @@ describe('ResourceCache', () => {
 
 function pages(cache: ResourceCache, revision: number): readonly Stored[] {
   const items: Stored[] = [];
-  for (let after: Stored['key'] | undefined; ; ) {
+  for (let after: Stored['key'] | undefined; ;) {
     const page = cache.list({ limit: 2, ...(after === undefined ? {} : { after }) }, revision);
     items.push(...(page?.items ?? []));
     if (page?.next === undefined) return items;

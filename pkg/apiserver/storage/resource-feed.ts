@@ -92,7 +92,7 @@ export class ResourceFeed {
     const items: Stored[] = [];
     let bytes = 0;
     let revision: number | undefined;
-    for (let key = prefix; ; ) {
+    for (let key = prefix; ;) {
       const page = await this.#context.client.range(
         { key, rangeEnd, limit: loadPageKeys, ...(revision === undefined ? {} : { revision }) },
         { signal: this.#signal },

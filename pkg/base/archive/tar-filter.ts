@@ -42,7 +42,7 @@ class Input {
   }
 
   async *stream(bytes: number): AsyncGenerator<Buffer> {
-    for (let wanted = bytes; wanted > 0; ) {
+    for (let wanted = bytes; wanted > 0;) {
       if (this.#left.length === 0) {
         const next = await this.#chunks.next();
         if (next.done === true) throw new TarError('it is truncated');
@@ -63,7 +63,7 @@ class Input {
 
   /** Reads the padding after the last entry, so that a decompressor verifies its checksum. */
   async finish(): Promise<void> {
-    for (let bytes = 0; bytes <= headerBytesMax; ) {
+    for (let bytes = 0; bytes <= headerBytesMax;) {
       const next = await this.#chunks.next();
       if (next.done === true) return;
       bytes += next.value.length;

@@ -79,7 +79,7 @@ export function tarHeader({ name, type, size }: Omit<TarHeader, 'linkName'>, ori
 /** Parses the records of a pax header: "LENGTH KEY=VALUE\n". */
 export function parsePax(text: string): Map<string, string> {
   const records = new Map<string, string>();
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const digits = /^\d+(?= )/.exec(text.slice(at, at + 12))?.[0] ?? '';
     const record = text.slice(at + digits.length + 1, at + Number(digits));
     const key = /^[^=\0]+(?==)/.exec(record)?.[0];

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteCollector } from './byte-collector.ts';
 
-test('joins views of a large buffer, neither holding nor changing it', () => {
+test('joins views of a large buffer, neither holding nor changing it', async () => {
   const bytes = Buffer.from(Array.from({ length: 65_536 }, (_, index) => index % 251));
   const network = Buffer.from(bytes);
   const collector = new ByteCollector();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(60_000), fc.oneof(fc.nat(2), fc.nat(60_000)))), (spans) => {
       const views = spans.map(([start, length]) => network.subarray(start, start + length));
       for (const view of views) collector.push(view);

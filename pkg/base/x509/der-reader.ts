@@ -48,7 +48,7 @@ export function readDer(der: Uint8Array = new Uint8Array(), bytesMax = certifica
 export function derPartsOf(value: DerValue | undefined): readonly DerValue[] {
   if (value === undefined || (value.tag & constructed) === 0) throw malformed('expected a constructed value');
   const parts: DerValue[] = [];
-  for (let at = 0; at < value.content.length; ) {
+  for (let at = 0; at < value.content.length;) {
     const part = valueAt(value.content, at);
     parts.push(part);
     at += part.bytes.length;

@@ -10,7 +10,7 @@ const quietTurns = 5;
  * detected; tests with virtual time use `MemoryTransport`.
  */
 export async function settled(): Promise<void> {
-  for (let quiet = 0; quiet < quietTurns; ) {
+  for (let quiet = 0; quiet < quietTurns;) {
     await nextTurn();
     quiet = isAccessingFiles() ? 0 : quiet + 1;
   }

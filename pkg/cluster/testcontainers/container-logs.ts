@@ -13,7 +13,7 @@ const frameHeaderBytes = 8;
 
 /** The engine sends each piece of output after a header, which ends with the length of the piece. */
 function* outputFrames(log: Buffer): Generator<Buffer> {
-  for (let start = frameHeaderBytes; start <= log.length; ) {
+  for (let start = frameHeaderBytes; start <= log.length;) {
     const end = start + log.readUInt32BE(start - 4);
     yield log.subarray(start, end);
     start = end + frameHeaderBytes;

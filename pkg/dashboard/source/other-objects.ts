@@ -39,7 +39,7 @@ export async function listOtherObjects(
   const list = async (resource: Resource): Promise<readonly Entry[] | undefined> => {
     const entries: Entry[] = [];
     const type = { apiVersion: apiVersionOf(resource), kind: resource.kind };
-    for (let token = ''; bytes <= bytesMax && !stop.aborted; ) {
+    for (let token = ''; bytes <= bytesMax && !stop.aborted;) {
       const query = { limit: String(pageSize), ...(token && { continue: token }) };
       const path = pathOf({ resource, ...(namespace !== undefined && { namespace }) }, query);
       const { status, body } = await getJson<List>(transport, path, signal());

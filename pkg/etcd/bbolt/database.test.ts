@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { checkDatabase } from './check.ts';
 import { writeDatabase } from './database-writer.ts';
@@ -50,14 +50,14 @@ describe('bbolt database', () => {
     },
   );
 
-  test('any keys and values of any size', () => {
+  test('any keys and values of any size', async () => {
     const items = fc
       .uniqueArray(fc.tuple(fc.string({ minLength: 1, maxLength: 3000 }), fc.string({ maxLength: 9000 })), {
         selector: ([key]) => key,
         maxLength: 40,
       })
       .map((pairs) => pairs.sort((a, b) => Buffer.compare(Buffer.from(a[0]), Buffer.from(b[0]))));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.constantFrom('b', 'key', 'meta'), items, { noNullPrototype: true }), (content) => {
         const bytes = write(content);
         expect(checkDatabase(Database.open(sourceOf(bytes)))).toEqual([]);
@@ -67,10 +67,10 @@ describe('bbolt database', () => {
     );
   });
 
-  test('a flipped bit is either detected or leaves the structure valid', () => {
+  test('a flipped bit is either detected or leaves the structure valid', async () => {
     const content = { a: numbered(2000, 3), b: numbered(5, 5000) };
     const bytes = write(content);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length * 8 - 1), (bit) => {
         const hit = Buffer.from(bytes);
         hit[bit >> 3] = (hit[bit >> 3] as number) ^ (1 << (bit & 7));

@@ -132,10 +132,10 @@ describe('responses of the general codec', () => {
     });
   });
 
-  test('a truncated response is rejected, and no bytes make the decoder fail otherwise', () => {
+  test('a truncated response is rejected, and no bytes make the decoder fail otherwise', async () => {
     expect(() => txnResultOf(txn.subarray(0, 100))).toThrow('malformed response');
     expect(watchResponseOf(watch.subarray(0, -1))).toBeUndefined();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(watch.length - 1), fc.nat(255), (at, byte) => {
         const damaged = Buffer.from(watch).fill(byte, at, at + 1);
         expect(() => watchResponseOf(damaged)).not.toThrow();

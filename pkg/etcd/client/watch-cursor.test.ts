@@ -56,9 +56,9 @@ describe('WatchCursor', () => {
     });
   });
 
-  test('delivers each event once and in order, wherever streams break and revisions are split', () => {
+  test('delivers each event once and in order, wherever streams break and revisions are split', async () => {
     const history = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(history, fc.array(fc.nat(40), { maxLength: 8 }), (sizes, breaks) => {
         const all = sizes.flatMap((size, i) => Array.from({ length: size }, (_, j) => put(i + 1, `k${j}`)));
         const cursor = new WatchCursor(1);

@@ -39,7 +39,7 @@ const escapes: Readonly<Record<string, string>> = {
 export function goQuote(text: Buffer | string): string {
   const bytes = Buffer.from(text);
   let quoted = '';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const lead = bytes.readUInt8(at);
     const sequence = bytes.subarray(at, at + (lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : lead >= 0xc0 ? 2 : 1));
     const char = sequence.toString();

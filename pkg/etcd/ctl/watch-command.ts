@@ -95,7 +95,7 @@ async function watch(invocation: Invocation): Promise<void> {
       host.signal.removeEventListener('abort', cancel);
     }
   };
-  for (let current = client; !host.signal.aborted; ) {
+  for (let current = client; !host.signal.aborted;) {
     await follow((await current.watchClient.watch()) as unknown as Duplex);
     if (host.signal.aborted) return;
     await sleep(resumeDelayMs);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { Store } from './store.ts';
 import { keyBytes, keyOfBytes, type Version } from './types.ts';
@@ -110,13 +110,13 @@ describe('Store', () => {
     expect([...copy.log.from(30)].length).toBe([...store.log.from(30)].length - 1);
   });
 
-  test('a captured state is not affected by later writes, compactions and defragmentation', () => {
+  test('a captured state is not affected by later writes, compactions and defragmentation', async () => {
     const key = fc.constantFrom('a', 'b', 'c', 'd');
     const command = fc.record({
       kind: fc.constantFrom('put' as const, 'delete' as const, 'compact' as const, 'capture' as const),
       key,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
         const store = newStore();
         const printed = (state: ReturnType<Store['capture']>): string[] =>
@@ -138,14 +138,14 @@ describe('Store', () => {
     );
   });
 
-  test('equals a simple model after any sequence of puts, deletes and compactions', () => {
+  test('equals a simple model after any sequence of puts, deletes and compactions', async () => {
     const key = fc.constantFrom('a', 'ab', 'b', 'c', 'ca');
     const command = fc.oneof(
       fc.record({ kind: fc.constant('put' as const), key }),
       fc.record({ kind: fc.constant('delete' as const), key, end: key }),
       fc.record({ kind: fc.constant('compact' as const), back: fc.nat(5) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
         const store = newStore();
         const model: Map<string, number>[] = [new Map(), new Map()];

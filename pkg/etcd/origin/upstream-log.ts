@@ -109,7 +109,7 @@ function* recordsOf(files: FileSystem, directory: string): Generator<UpstreamRec
   for (const name of segments) {
     const file = path.join(directory, name);
     const bytes = files.read(file);
-    for (let at = 0; at + lengthBytes <= bytes.length; ) {
+    for (let at = 0; at + lengthBytes <= bytes.length;) {
       const length = bytes.readUInt32LE(at) + (bytes.readUInt32LE(at + 4) & 0xff_ffff) * 2 ** 32;
       if (length === 0) break;
       const end = at + lengthBytes + length;

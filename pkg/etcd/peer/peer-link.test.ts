@@ -70,7 +70,7 @@ class Wire {
    * loop turn, however slow the host is.
    */
   async quiet(): Promise<void> {
-    for (let still = 0, seen = -1; still < 20; ) {
+    for (let still = 0, seen = -1; still < 20;) {
       await new Promise((resolve) => {
         setTimeout(resolve, 1);
       });

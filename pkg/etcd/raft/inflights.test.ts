@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Inflights } from './inflights.ts';
 
 describe('inflights', () => {
-  test('behaves like a plain list', () => {
+  test('behaves like a plain list', async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('add' as const), gap: fc.integer({ min: 1, max: 3 }), bytes: fc.nat(9) }),
       fc.record({ kind: fc.constant('free' as const), share: fc.double({ min: 0, max: 1, noNaN: true }) }),
       fc.record({ kind: fc.constant('reset' as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.integer({ min: 1, max: 40 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RaftLog } from './log.ts';
 import type { Entry } from './types.ts';
 
@@ -86,7 +86,7 @@ describe('a restored log', () => {
   });
 });
 
-test('any sequence of appends, conflicts, commits and compactions behaves like a plain list', () => {
+test('any sequence of appends, conflicts, commits and compactions behaves like a plain list', async () => {
   const step = fc.oneof(
     {
       weight: 6,
@@ -113,7 +113,7 @@ test('any sequence of appends, conflicts, commits and compactions behaves like a
       }),
     },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 150 }), (steps) => {
       const log = new RaftLog({ index: 0, term: 0 }, []);
       let model: Entry[] = [];

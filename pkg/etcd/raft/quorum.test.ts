@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Configuration } from './configuration.ts';
 import { majorityIndex, majorityOf, majorityVote } from './quorum.ts';
 import type { ConfState, MemberId } from './types.ts';
@@ -33,8 +33,8 @@ describe('quorum', () => {
     expect([1, 2, 3, 4, 5].map(majorityOf)).toEqual([1, 2, 2, 3, 3]);
   });
 
-  test('the committed index is the highest that a majority of each half has', () => {
-    fc.assert(
+  test('the committed index is the highest that a majority of each half has', async () => {
+    await fc.assert(
       fc.property(state, indexes, (conf, at) => {
         const indexOf = (member: MemberId): number => at[Number(member)] as number;
         const reached = (index: number): boolean =>
@@ -48,8 +48,8 @@ describe('quorum', () => {
     );
   });
 
-  test('a vote is won when each half has a majority, lost when one cannot get it any more', () => {
-    fc.assert(
+  test('a vote is won when each half has a majority, lost when one cannot get it any more', async () => {
+    await fc.assert(
       fc.property(state, ballots, (conf, votes) => {
         const voteOf = (member: MemberId): boolean | undefined => votes[Number(member)];
         const won = halves(conf).every((half) => isMajority(half, (member) => voteOf(member) === true));
@@ -60,7 +60,7 @@ describe('quorum', () => {
     );
   });
 
-  test('any two quorums of consecutive configurations overlap', () => {
+  test('any two quorums of consecutive configurations overlap', async () => {
     const kinds = fc.constantFrom('addVoter', 'addLearner', 'remove', 'update');
     const change = fc.record({ kind: kinds, member: fc.bigInt({ min: 1n, max: 5n }) });
     const set = fc.record({
@@ -68,7 +68,7 @@ describe('quorum', () => {
       transition: fc.constantFrom('auto', 'implicit', 'explicit'),
     });
     const subset = fc.array(fc.boolean(), { minLength: 6, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(set, { maxLength: 4 }), subset, subset, (sets, one, other) => {
         let before = new Configuration({
           voters: [1n, 2n, 3n],

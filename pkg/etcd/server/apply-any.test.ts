@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sweepSize } from '../../base/testing/sweep-size.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
 import { ReplicatedUsers } from '../users/replicated-users.ts';
@@ -111,8 +111,8 @@ function isOffered(one: InternalRaftRequest): boolean {
   }
 }
 
-test('no request throws when it is applied or when the state is saved', () => {
-  fc.assert(
+test('no request throws when it is applied or when the state is saved', async () => {
+  await fc.assert(
     fc.property(fc.array(request, { minLength: 1, maxLength: 12 }), (requests) => {
       const state: ReplicatedState = {
         store: new Store(() => undefined),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from '../../base/clock.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
 import { codec } from '../wire/codec.ts';
@@ -80,7 +80,7 @@ describe('Proposals', () => {
     await pass(1000);
     expect(late).toHaveLength(3);
   });
-  test('the proposer applies the same request that other members decode', () => {
+  test('the proposer applies the same request that other members decode', async () => {
     const text = fc.constantFrom('', 'root', 'é', '\0', '\ud800', 'a\udc00b', '__proto__', 'x'.repeat(300));
     const number = fc.constantFrom('0', '1', '-1', '9007199254740993', '9223372036854775807');
     const op = fc.oneof(
@@ -97,7 +97,7 @@ describe('Proposals', () => {
       fc.record({ alarm: fc.record({ memberID: number, alarm: fc.constantFrom('NOSPACE', 7, -1, 'NONE') }) }),
     );
     let proposed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(request, (one) => {
         const { proposals, taken } = setUp(2);
         let pending: Promise<unknown> = Promise.resolve();

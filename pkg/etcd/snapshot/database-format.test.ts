@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkDatabase } from '../bbolt/check.ts';
 import { Store } from '../mvcc/store.ts';
 import { plainConf } from '../raft/types.ts';
@@ -129,7 +129,7 @@ describe('DatabaseFormat', () => {
       fc.record({ kind: fc.constant('compact' as const), back: fc.nat(5) }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         const store = new Store(() => undefined);
         for (const one of steps) {
           if (one.kind === 'compact') {
@@ -168,9 +168,9 @@ describe('DatabaseFormat', () => {
 });
 
 describe('stored changes', () => {
-  test('any version is restored', () => {
+  test('any version is restored', async () => {
     const number = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 1, maxLength: 300 }),
         fc.uint8Array({ maxLength: 300 }),

@@ -113,7 +113,7 @@ class MessageReader {
   number(): number {
     let value = 0;
     let scale = 1;
-    for (const end = Math.min(this.#end, this.at + 10); this.at < end; ) {
+    for (const end = Math.min(this.#end, this.at + 10); this.at < end;) {
       const byte = this.#bytes[this.at++] as number;
       value += (byte & 127) * scale;
       if (byte < 128) return value;

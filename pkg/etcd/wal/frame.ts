@@ -163,7 +163,7 @@ function looksTorn(bytes: Buffer, from: number, to: number): boolean {
 
 /** Returns true when a part of a write never reached the disk: files contain zeros before they are written to. */
 export function lacksSector(bytes: Buffer, from: number, to: number): boolean {
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const next = Math.min(to, (Math.floor(at / sectorBytes) + 1) * sectorBytes);
     if (isZero(bytes, at, next)) return true;
     at = next;
@@ -246,7 +246,7 @@ function readCounter(body: Buffer, at: number): number {
 
 function decodeRecords(payload: Buffer): WalRecord[] {
   const records: WalRecord[] = [];
-  for (let at = 0; at < payload.length; ) {
+  for (let at = 0; at < payload.length;) {
     const start = at + recordHeaderBytes;
     const end = start > payload.length ? Infinity : start + payload.readUInt32LE(at + 1);
     const kind = payload.readUInt8(at);

@@ -44,7 +44,7 @@ export class LogWriter {
         if (sync) this.#measured(tookMs);
       });
     const beganMs = this.#nowMs();
-    for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done, bytes.length - done, position + done);
+    for (let done = 0; done < bytes.length;) done += writeSync(fd, bytes, done, bytes.length - done, position + done);
     if (!sync) return undefined;
     fdatasyncSync(fd);
     this.#measured(this.#nowMs() - beganMs);

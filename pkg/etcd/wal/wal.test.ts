@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { plainConf, type Entry } from '../raft/types.ts';
 import { WalError } from './errors.ts';
@@ -71,7 +71,7 @@ function forgetNewest(): void {
 /** Returns the bounds of the frames in a file. */
 function frames(bytes: Buffer): { readonly from: number; readonly to: number }[] {
   const found: { from: number; to: number }[] = [];
-  for (let from = 0; from + 32 <= bytes.length && bytes.readUInt32LE(from) !== 0; ) {
+  for (let from = 0; from + 32 <= bytes.length && bytes.readUInt32LE(from) !== 0;) {
     const to = from + 32 + Math.ceil((bytes.readUInt32LE(from + 4) + 1) / 8) * 8;
     found.push({ from, to });
     from = to;
@@ -268,7 +268,7 @@ describe('a damaged log', () => {
     const bytes = readFileSync(file);
     const end = frames(bytes).at(-1)?.to as number;
     await fc.assert(
-      fc.asyncProperty(fc.nat(end * 8 - 1), async (bit) => {
+      fc.property(fc.nat(end * 8 - 1), async (bit) => {
         const hit = Buffer.from(bytes);
         hit[bit >> 3] = (hit[bit >> 3] as number) ^ (1 << (bit & 7));
         writeFileSync(file, hit);
@@ -299,7 +299,7 @@ describe('a damaged log', () => {
     const seen = readFileSync(file);
     const everything = synced.flat().concat([entry(3, 1, 900), entry(4), entry(5, 1, 300)]);
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.boolean(), { minLength: 8, maxLength: 8 }), async (kept) => {
+      fc.property(fc.array(fc.boolean(), { minLength: 8, maxLength: 8 }), async (kept) => {
         const image = Buffer.from(durable);
         kept.forEach((keep, sector) => {
           if (keep) seen.copy(image, sector * 512, sector * 512, (sector + 1) * 512);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { codec, plainCodec } from './codec.ts';
 import { hotCodecs } from './hot-codecs.ts';
 
@@ -69,8 +69,8 @@ describe.each([...hotCodecs.keys()])('%s', (name) => {
   const plain = plainCodec<object>(name);
   const message = messages[name] as fc.Arbitrary<object>;
 
-  test('encodes and decodes like the general codec', () => {
-    fc.assert(
+  test('encodes and decodes like the general codec', async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         const written = hot.encode(value);
         expect(plain.decode(written)).toEqual(plain.decode(plain.encode(value)));
@@ -80,7 +80,7 @@ describe.each([...hotCodecs.keys()])('%s', (name) => {
     );
   });
 
-  test('decodes any bytes like the general codec', () => {
+  test('decodes any bytes like the general codec', async () => {
     const tryDecode = (read: (input: Buffer) => object, input: Buffer): unknown => {
       try {
         return read(input);
@@ -88,7 +88,7 @@ describe.each([...hotCodecs.keys()])('%s', (name) => {
         return 'refused';
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(message, fc.nat(), fc.nat(255), (value, at, byte) => {
         const damaged = plain.encode(value);
         if (damaged.length > 0) damaged[at % damaged.length] = byte;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { leaveJoint, type ConfChange, type ConfChangeSet, type Message } from '../raft/types.ts';
 import {
   decodeAnyFrame,
@@ -103,8 +103,8 @@ describe('hand-written codecs for frequent messages', () => {
     .array(anyMessage, { minLength: 1, maxLength: 4 })
     .map((messages): PeerFrame => ({ kind: 'batch', messages }));
 
-  test('encode and decode like the general codec', () => {
-    fc.assert(
+  test('encode and decode like the general codec', async () => {
+    await fc.assert(
       fc.property(anyBatch, (frame) => {
         const bytes = encodePeerFrame(frame);
         expect(bytes.equals(encodeAnyFrame(frame))).toBe(true);
@@ -112,7 +112,7 @@ describe('hand-written codecs for frequent messages', () => {
       }),
     );
   });
-  test('treat truncated and damaged messages like the general codec', () => {
+  test('treat truncated and damaged messages like the general codec', async () => {
     const outcome = (read: (bytes: Buffer) => PeerFrame, bytes: Buffer): unknown => {
       try {
         return read(bytes);
@@ -120,7 +120,7 @@ describe('hand-written codecs for frequent messages', () => {
         return 'refused';
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(anyBatch, fc.nat(), fc.nat(255), (frame, at, byte) => {
         const bytes = encodeAnyFrame(frame);
         const cut = bytes.subarray(0, at % bytes.length);

@@ -60,7 +60,7 @@ export async function hostCaBundle(env: Environment, caFiles: readonly string[] 
     ...registries.flatMap(pathsIn).filter((file) => file.endsWith('.crt')),
   ];
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
-  // Node.js 22.15 and later read the stores of macOS and Windows.
+  // The Node.js of the nodes lacks this function, and so do its types. It reads the stores of macOS and Windows.
   const { getCACertificates } = tls as { readonly getCACertificates?: (type: string) => readonly string[] };
   const ofStore = process.platform === 'linux' ? [] : (getCACertificates?.('system') ?? []);
   const named = await Promise.all(caFiles.map(readCaFile));

@@ -256,7 +256,7 @@ function leafProblem(pair: KeyPair, caCertPem: string, nowMs: number): string | 
   const between = [...parseCertificates(pair.certPem)];
   const isIssuedBy = (certificate: X509Certificate, authority: X509Certificate): boolean =>
     certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
-  for (let next = between.shift(); next !== undefined; ) {
+  for (let next = between.shift(); next !== undefined;) {
     const current = next;
     if (nowMs < Date.parse(current.validFrom) || nowMs > Date.parse(current.validTo))
       return `it is valid from ${current.validFrom} to ${current.validTo}`;

@@ -130,7 +130,7 @@ function parseInteger(value: string): bigint | undefined {
 function splitList(value: string): readonly string[] | undefined {
   const items: string[] = [];
   const item = /(?:"((?:[^"]|"")*)"|([^",]*))(,|$)/y;
-  for (let hasMore = value !== ''; hasMore; ) {
+  for (let hasMore = value !== ''; hasMore;) {
     const [, quoted, plain = '', comma] = item.exec(value) ?? [];
     if (comma === undefined) return undefined;
     items.push(quoted?.replaceAll('""', '"') ?? plain);

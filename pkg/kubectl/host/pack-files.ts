@@ -27,7 +27,7 @@ function* headerBlocks(entry: HeaderData, { mode, uid, gid, mtime }: Stats): Gen
 function* contentBlocks(file: string, size: number): Generator<Buffer> {
   const descriptor = openSync(file, 'r');
   try {
-    for (let remaining = size; remaining > 0; ) {
+    for (let remaining = size; remaining > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(remaining, chunkBytes));
       const bytesRead = readSync(descriptor, chunk);
       if (bytesRead === 0) throw new Error(`${file}: unexpected EOF`);

@@ -107,7 +107,7 @@ export class Server {
   /** Fetches all pages, and sets apiVersion and kind on each item. */
   async list({ kind, namespace }: ObjectLocation, query: Query = {}, chunkSize = 500): Promise<KubeList> {
     const items: KubeObject[] = [];
-    for (let token: string | undefined; ; ) {
+    for (let token: string | undefined; ;) {
       const page = await this.json<KubeList>('GET', pathOf({ kind, namespace }), {
         query: { ...query, limit: chunkSize || undefined, continue: token },
       });

@@ -27,7 +27,7 @@ export async function tailOffset(handle: FileHandle, count: number): Promise<num
   const { size } = await handle.stat();
   const buffer = Buffer.alloc(chunkBytes);
   let left = count;
-  for (let end = size; end > 0; ) {
+  for (let end = size; end > 0;) {
     const begin = Math.max(0, end - chunkBytes);
     const { bytesRead } = await handle.read(buffer, 0, end - begin, begin);
     const last = buffer.subarray(0, bytesRead).lastIndexOf(newline);

@@ -74,7 +74,7 @@ export class TerminalSession {
   /** Runs the shell until the user exits or `close` is called. */
   async run(): Promise<void> {
     let isOpen = await this.#feed('source ~/.bashrc');
-    for (let lines: string[] = []; isOpen; ) {
+    for (let lines: string[] = []; isOpen;) {
       const result = await this.#readLine();
       if (result === 'end of file') break;
       if (result === 'interrupted') this.#shell.discardPending();

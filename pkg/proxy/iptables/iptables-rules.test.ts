@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
@@ -254,8 +254,8 @@ describe('delta', () => {
     );
   });
 
-  test('every jump has an existing target chain', () => {
-    fc.assert(
+  test('every jump has an existing target chain', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 250 }), fc.boolean(), fc.boolean()), { maxLength: 6 }),
         fc.boolean(),

@@ -12,11 +12,11 @@ const selecting = (labels: Record<string, string>) => ({
   ),
 });
 
-test('counts by label equal those from all pods, whenever a selection is first used', () => {
+test('counts by label equal those from all pods, whenever a selection is first used', async () => {
   const value = fc.constantFrom('x', 'y');
   const labels = fc.record({ app: value, tier: value }, { requiredKeys: [] });
   const step = fc.record({ action: fc.constantFrom('add', 'add', 'remove', 'count'), nodeIndex: fc.nat(2), labels });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const nodes = [0, 1, 2].map(() => ({ pods: [] as Pod[] }));
       const index = new PodIndex();

@@ -56,7 +56,7 @@ export function readArchive(bytes: Buffer): readonly Entry[] {
   const string = (start: number, length: number): string =>
     bytes.toString('utf8', start, start + length).split('\0')[0] ?? '';
   let longName: string | undefined;
-  for (let at = 0; at < bytes.length && bytes[at] !== 0; ) {
+  for (let at = 0; at < bytes.length && bytes[at] !== 0;) {
     const size = Number.parseInt(string(at + field.size, 12), 8);
     const [type, start] = [string(at + field.type, 1), at + blockBytes];
     if (!string(at + field.magic, 6).startsWith('ustar') || !(size >= 0 && start + size <= bytes.length))

@@ -27,7 +27,7 @@ const echo: Executable = ({ argv, out }) => {
 const printf: Executable = ({ argv: [, format, ...args], out }) => {
   if (format === undefined) throw new CommandError('usage: printf FORMAT [ARGUMENT]...', 2);
   // The format is reused while it consumes arguments.
-  for (let remaining = Infinity; args.length < remaining; ) {
+  for (let remaining = Infinity; args.length < remaining;) {
     remaining = args.length;
     out(sprintf(unescape(format), args));
     if (args.length === 0) break;

@@ -41,7 +41,7 @@ export class StateWriter implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#deps;
-    for (let tookMs = 0; ; ) {
+    for (let tookMs = 0; ;) {
       await sleep(clock, Math.max(0, checkEveryMs - tookMs), { signal }).catch(() => undefined);
       if (signal.aborted) return;
       const startedMs = clock.monotonicMs();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { callServer, framed, TestServer } from '../grpc/test-server.ts';
 
@@ -371,14 +371,14 @@ it('decodes the headers of the Node client, with every character', async () => {
       .join('')
       .trim(),
     'aeiost 0123',
-    ...fc.sample(
+    ...(await fc.sample(
       fc.string({
         unit: fc.integer({ min: 33, max: 126 }).map((code) => String.fromCharCode(code)),
         minLength: 1,
         maxLength: 300,
       }),
-      300,
-    ),
+      { numRuns: 300 },
+    )),
   ];
   for (const text of printed) await callServer(client, '/x.Y/Z', [framed('')], { 'x-any': text });
   await other.stop();
@@ -395,7 +395,7 @@ it('survives random frames', async () => {
     )
     .map(([type, flags, stream, payload]) => frame(type, flags, stream, Buffer.from(payload)));
   await fc.assert(
-    fc.asyncProperty(fc.array(anyFrame, { maxLength: 12 }), async (frames) => {
+    fc.property(fc.array(anyFrame, { maxLength: 12 }), async (frames) => {
       const socket = server.socket();
       const closed = new Promise((resolve) => {
         socket.on('close', resolve);

@@ -43,7 +43,7 @@ function answer({ method, url = '', headers }: IncomingMessage): readonly [numbe
   const call = `${method} ${pathname}`;
   calls.push(call);
   if (call === 'GET /version') return [200, { Version: '28.0.0', Arch: architecture }];
-  if (pathname.includes('node:24')) return [200, base];
+  if (pathname.includes('node:26')) return [200, base];
   if (/^GET \/images\/.*coxswain:/.test(call)) return isLoaded ? [200, { Id: 'node' }] : [404, {}];
   if (call === 'POST /images/create') {
     const name = searchParams.get('fromImage') ?? '';

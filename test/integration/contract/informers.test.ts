@@ -63,7 +63,7 @@ describe.each(encodings)('in %s', (encoding) => {
     await client.remove(`${maps}/${name('page-6')}`);
     await client.create(maps, map(name('page-61'), {}, { page: encoding }));
     const names = itemsOf(first.object).map(nameOf);
-    for (let page = first.object; (at(page, 'metadata', 'continue') ?? '') !== ''; ) {
+    for (let page = first.object; (at(page, 'metadata', 'continue') ?? '') !== '';) {
       page = (
         await client.get(
           `${maps}?limit=3&labelSelector=page%3D${encoding}&continue=${String(at(page, 'metadata', 'continue'))}`,

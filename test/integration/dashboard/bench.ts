@@ -86,7 +86,7 @@ async function measured(name: string, page: Page): Promise<Measured> {
 
 /** Waits until background work has finished, so that it is not counted as part of a step. */
 async function untilQuiet({ page, busyMs }: Measured): Promise<void> {
-  for (let before = 0, now = await busyMs(); now - before > 20; ) {
+  for (let before = 0, now = await busyMs(); now - before > 20;) {
     await page.waitForTimeout(500);
     [before, now] = [now, await busyMs()];
   }

@@ -50,7 +50,7 @@ function damageFrame(
   damage: (rest: Buffer, length: number) => void,
 ) {
   const bytes = readFileSync(segment(id));
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const frame = decodeFrame(bytes, offset);
     if (typeof frame === 'string') throw new Error('no frame matches');
     if (matches(frame)) {

@@ -10,20 +10,12 @@ import { packedArchive } from '../../support/packed-archive.ts';
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;
 const directory = temporaryDirectory('coxswain-projects-');
-/** The packages that the manual recommends: the latest versions, and the last ones that support Node.js 20. */
-const projects = {
-  'the newest packages, with Node 24': ['jest', 'vitest', '@kubernetes/client-node', 'typescript', '@types/node'],
-  'packages for Node 20': ['jest@30', 'vitest@3', '@kubernetes/client-node@1'],
-};
-const clients = path.join(__dirname, '../clients');
-const node24 = path.dirname(process.env['NODE24_BIN'] ?? path.resolve('.cache/clients/node-24/bin/node'));
-/** The PATH of the current project. npm picks the latest packages that its Node.js supports. */
-let searchPath = process.env['PATH'];
+/** The packages that the manual recommends. */
+const packages = ['jest', 'vitest', '@kubernetes/client-node', 'typescript', '@types/node'];
 
 async function run(cwd: string, program: string, ...args: readonly string[]): Promise<string> {
   const env = {
     ...process.env,
-    PATH: searchPath,
     NODE_OPTIONS: '--experimental-vm-modules',
     NO_COLOR: '1',
     FORCE_COLOR: undefined,
@@ -50,18 +42,13 @@ beforeAll(async () => {
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
 const files = ['pod', 'controller', ...(hasPython ? ['python'] : [])];
 
-describe.each(Object.entries(projects))('%s', (name, packages) => {
-  const project = path.join(directory, name.replaceAll(/\W+/g, '-'));
+describe('a project with the latest packages', () => {
+  const project = path.join(directory, 'project');
 
   beforeAll(async () => {
     mkdirSync(project);
     writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
     const install = ['install', '--no-audit', '--no-fund', '--loglevel=error'];
-    const isNewest = packages.includes('typescript');
-    if (isNewest && !existsSync(node24)) await run('.', path.join(clients, 'fetch-node-versions.sh'), '24');
-    if (isNewest && !existsSync(node24))
-      throw new Error('Node.js 24 is missing: set NODE24_BIN, or install micromamba');
-    searchPath = `${isNewest ? `${node24}:` : ''}${process.env['PATH']}`;
     await run(project, 'npm', ...install, archive, ...packages);
     for (const file of readdirSync(examples)) copyFileSync(path.join(examples, file), path.join(project, file));
   });
@@ -94,24 +81,21 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
     }
   });
 
-  if (packages.includes('typescript')) {
-    test("the README's commands install and run the example", async () => {
-      // The commands rebuild dist, which the tests of other stages are using, so they get a copy of the sources.
-      for (const file of listFiles(/./))
-        cpSync(file, path.join(directory, 'coxswain', file), { verbatimSymlinks: true });
-      const commands = blockOf('README.md', '--install-links');
-      const own = path.join(directory, 'beside');
-      mkdirSync(own);
-      writeFileSync(path.join(own, 'web.test.cjs'), blockOf('README.md', 'startCluster'));
-      expect(await run(own, 'bash', '-ec', commands)).toMatch(/^Tests: +2 passed, 2 total$/m);
-    }, 1_200_000);
+  test("the README's commands install and run the example", async () => {
+    // The commands rebuild dist, which the tests of other stages are using, so they get a copy of the sources.
+    for (const file of listFiles(/./)) cpSync(file, path.join(directory, 'coxswain', file), { verbatimSymlinks: true });
+    const commands = blockOf('README.md', '--install-links');
+    const own = path.join(directory, 'beside');
+    mkdirSync(own);
+    writeFileSync(path.join(own, 'web.test.cjs'), blockOf('README.md', 'startCluster'));
+    expect(await run(own, 'bash', '-ec', commands)).toMatch(/^Tests: +2 passed, 2 total$/m);
+  }, 1_200_000);
 
-    test('the type declarations pass a strict compiler', async () => {
-      const imports = ['coxswain', 'coxswain/testing'].map((from, index) => `import * as part${index} from '${from}';`);
-      writeFileSync(path.join(project, 'types.mts'), `${imports.join('\n')}\nexport const parts = [part0, part1];\n`);
-      await run(project, 'npx', 'tsc', '--strict', '--noEmit', '--module', 'nodenext', '--types', 'node', 'types.mts');
-    });
-  }
+  test('the type declarations pass a strict compiler', async () => {
+    const imports = ['coxswain', 'coxswain/testing'].map((from, index) => `import * as part${index} from '${from}';`);
+    writeFileSync(path.join(project, 'types.mts'), `${imports.join('\n')}\nexport const parts = [part0, part1];\n`);
+    await run(project, 'npx', 'tsc', '--strict', '--noEmit', '--module', 'nodenext', '--types', 'node', 'types.mts');
+  });
 });
 
 if (!hasPython) test.skip('python.test.mjs: python3-kubernetes is not installed', () => undefined);

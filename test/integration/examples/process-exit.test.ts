@@ -27,7 +27,7 @@ test('it', async () => {
   require('node:fs').writeSync(2, 'it runs\\n');
   ${body}
 }, ${timeoutMs});`;
-  writeFileSync(path.join(directory, file), transformSync(source, { target: 'node20' }).code);
+  writeFileSync(path.join(directory, file), transformSync(source, { target: 'node26' }).code);
 }
 
 beforeAll(() => {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cidrContains, parseCidr } from '../../../pkg/api/addresses.ts';
 import { selectorMatches, type Labels } from '../../../pkg/api/selectors/label-selector.ts';
 import { type IpFamily, ipFamily } from '../../../pkg/base/ip-address.ts';
@@ -200,7 +200,7 @@ const podRanges = [
   { family: 'IPv6' as const, cidr: 'fd00::/64' },
 ];
 
-test('every plan agrees with a reference implementation of the API', () => {
+test('every plan agrees with a reference implementation of the API', async () => {
   const outside = ['192.168.1.7', '192.168.1.8', 'fd01::7'];
   const addresses = [...pods.flatMap((row) => row.addresses), ...outside];
   const connection = fc
@@ -212,7 +212,7 @@ test('every plan agrees with a reference implementation of the API', () => {
     })
     .filter(({ from, to }) => ipFamily(from) === ipFamily(to));
   let rejected = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(policies, fc.array(connection, { minLength: 10, maxLength: 40 }), (rows, connections) => {
       const input = { policies: rows, pods, namespaces, nodeName: 'w1' };
       const plan = planPolicies(input);
@@ -259,8 +259,8 @@ const nft = (...scripts: readonly string[]): readonly [number | null, string] =>
 };
 const usable = nft('add table inet test\n')[0] === 0;
 
-testWith(hostFeature('nftables as root', usable))('the kernel takes every way from one plan to another', () => {
-  fc.assert(
+testWith(hostFeature('nftables as root', usable))('the kernel takes every way from one plan to another', async () => {
+  await fc.assert(
     fc.property(fc.array(policies, { minLength: 2, maxLength: 4 }), (states) => {
       let applied = emptyTable;
       const scripts = [emptied(policyTable)];
@@ -276,8 +276,8 @@ testWith(hostFeature('nftables as root', usable))('the kernel takes every way fr
   );
 });
 
-testWith(hostFeature('nftables as root', usable))('iptables takes the rules of every plan', () => {
-  fc.assert(
+testWith(hostFeature('nftables as root', usable))('iptables takes the rules of every plan', async () => {
+  await fc.assert(
     fc.property(policies, fc.constantFrom<IpFamily>('IPv4', 'IPv6'), (rows, family) => {
       const plan = planPolicies({ policies: rows, pods, namespaces, nodeName: 'w1' });
       const chains = [...renderIptables({ plan, podRanges }, family)];

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
 import type { RenderOptions } from '../../../pkg/proxy/render-options.ts';
 import type { ServicePortModel } from '../../../pkg/proxy/service-model.ts';
@@ -70,7 +70,7 @@ testWith(hostFeature('nftables as root', usable))(
   async () => {
     let small = 0;
     await fc.assert(
-      fc.asyncProperty(changesOfOne, async (changes) => {
+      fc.property(changesOfOne, async (changes) => {
         const { writer, scripts } = recording();
         await writer.write([], options, true);
         const state = new Map<number, readonly ServicePortModel[]>();

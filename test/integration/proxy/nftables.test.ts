@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { emptyTable, tableChanges, type NftTable } from '../../../pkg/iptables/nft-table.ts';
 import type { RenderOptions } from '../../../pkg/proxy/render-options.ts';
@@ -102,7 +102,7 @@ const usable = nft('add table ip kube-proxy\n').status === 0;
 
 testWith(hostFeature('nftables as root', usable))(
   'the kernel takes every way from one state to another',
-  () => {
+  async () => {
     const ports = fc
       .array(
         fc.record({
@@ -130,7 +130,7 @@ testWith(hostFeature('nftables as root', usable))(
           sourceRanges: row.balanced ? ['192.168.0.0/16', '192.168.1.0/24'] : [],
         })),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(ports, { minLength: 1, maxLength: 4 }), (states) => {
         let applied = emptyTable;
         const scripts = states.map((state) => {

@@ -9,9 +9,8 @@ host=$1 root=$2
 [ "$(cat "$root/.complete" 2> /dev/null)" != "$(sha256sum < "$0")" ] || exit 0
 # A private mount namespace ensures that no mount outlives the script.
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount --propagation private -- "$0" "$@"
-suite=${host%%-*} node=
-case $host in ubuntu-24) suite=trixie node=24 ;; *-*) node=${host#*-} ;; quick) suite=trixie ;; user) suite=trixie node=24 ;; esac
-[ -z "$node" ] || command -v micromamba > /dev/null || { echo "Node.js $node comes from conda-forge: install micromamba" >&2; exit 1; }
+case $host in ubuntu | quick | user) suite=trixie ;; *) suite=$host ;; esac
+command -v micromamba > /dev/null || { echo 'Node.js comes from conda-forge: install micromamba' >&2; exit 1; }
 # Simulates Ubuntu: apt sees only an index that lacks the packages which Ubuntu lacks. Files come from Debian's mirror.
 as_ubuntu() {
   local archive=/usr/local/share/ubuntu index packages architecture sum size
@@ -27,9 +26,6 @@ as_ubuntu() {
 packages=(make git)
 # ordinary-user.sh unmounts the old root with busybox.
 [ "$host" != user ] || packages+=(uidmap busybox-static)
-[ -n "$node" ] || packages+=(nodejs)
-# Debian's npm consists of about 500 packages.
-npm=registry; [ -n "$node" ] || [ "$host" = quick ] || { npm=debian; packages+=(npm); }
 base=${root%/*}/base-$suite
 if [ ! -e "$base/.complete" ]; then
   # shellcheck disable=SC2016 # apt's own variable
@@ -47,17 +43,12 @@ chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninte
 umount "$root/proc"; umount -l "$root/dev"
 # If the npm registry needs a private CA, the test host must trust it too.
 [ -z "${NODE_EXTRA_CA_CERTS:-}" ] || cp -L "$NODE_EXTRA_CA_CERTS" "$root/etc/ssl/certs/ca-certificates.crt"
-if [ -n "$node" ]; then
-  micromamba create -y -q --always-copy -p "$root/opt/node" --relocate-prefix /opt/node -c conda-forge "nodejs=$node"
-  ln -s /opt/node/bin/node "$root/usr/local/bin/node"
-fi
-if [ $npm = registry ]; then
-  if [ "$node" = 24 ]; then npm=npm@12; else npm=npm@11; fi
-  work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
-  (cd "$work" && npm init -y > /dev/null && npm install --no-audit --no-fund --loglevel=error $npm > /dev/null)
-  mkdir -p "$root"/usr/local/{bin,lib/node_modules}; cp -a "$work/node_modules/npm" "$root/usr/local/lib/node_modules/"
-  for name in npm npx; do ln -s "../lib/node_modules/npm/bin/$name-cli.js" "$root/usr/local/bin/$name"; done
-fi
-[ "$host" != ubuntu-24 ] || as_ubuntu
+micromamba create -y -q --always-copy -p "$root/opt/node" --relocate-prefix /opt/node -c conda-forge nodejs=26
+ln -s /opt/node/bin/node "$root/usr/local/bin/node"
+work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
+(cd "$work" && npm init -y > /dev/null && npm install --no-audit --no-fund --loglevel=error npm@12 > /dev/null)
+mkdir -p "$root/usr/local/lib/node_modules"; cp -a "$work/node_modules/npm" "$root/usr/local/lib/node_modules/"
+for name in npm npx; do ln -s "../lib/node_modules/npm/bin/$name-cli.js" "$root/usr/local/bin/$name"; done
+[ "$host" != ubuntu ] || as_ubuntu
 rm -f "$root"/var/cache/apt/archives/*.deb
 sha256sum < "$0" > "$root/.complete"

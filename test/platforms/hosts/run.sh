@@ -17,7 +17,7 @@ export THEN=${THEN:-} clones home quick all_commands
 for host in "$@"; do
   echo "== $host"
   log=$cache/$host.log folder=$(mktemp -d "$cache/run.XXXXXX") clones='my projects' home=/root quick=${QUICK:-} all_commands=''
-  case $host in trixie-24) clones="it's [mine], new" all_commands=1 ;; bookworm-22) home='' ;; quick) quick=1 ;; esac
+  case $host in trixie) clones="it's [mine], new" all_commands=1 ;; bookworm) home='' ;; quick) quick=1 ;; esac
   test/platforms/hosts/make-root.sh "$host" "$cache/$host" > "$cache/$host-root.log" 2>&1 || { tail "$cache/$host-root.log" >&2; exit 1; }
   began=$SECONDS code=0
   unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" new-user.sh 2>&1 | tee "$log" || code=$?

@@ -33,7 +33,7 @@ import_base_image() {
   local commands=(bash sh dash cat mkdir mv rm sleep tar dpkg-deb xargs)
   [ ! -e "$cache/rootfs/usr/bin/node" ] || commands+=(node)
   tar -C "$cache/rootfs/" -c bin lib lib64 etc run tmp var usr/{lib,lib64,local,share} "${commands[@]/#/usr/bin/}" |
-    "$engine" in "$work/engine" docker import - node:24-trixie-slim
+    "$engine" in "$work/engine" docker import - node:26-trixie-slim
 }
 
 # The CLI believes that it runs on macOS. Its files are in a mount namespace that the engine cannot see, and the Debian

@@ -9,7 +9,7 @@ node=$PWD/.cache/hosts/windows-node
 export WINEPREFIX=$PWD/.cache/hosts/wine WINEDEBUG=-all WINEDLLOVERRIDES=mscoree,mshtml=
 if [ "${IN_NETWORK:-}" != yes ]; then
   command -v wine > /dev/null || { echo 'windows.sh: needs Wine; apt-get install wine wine64' >&2; exit 1; }
-  [ -e "$node/node.exe" ] || micromamba create -y -q --platform win-64 -p "$node" -c conda-forge nodejs=22
+  [ -e "$node/node.exe" ] || micromamba create -y -q --platform win-64 -p "$node" -c conda-forge nodejs=26
   IN_NETWORK=yes exec unshare --net -- "$script"
 fi
 ip link set lo up

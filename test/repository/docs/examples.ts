@@ -35,6 +35,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/administration.md': { 'systemctl daemon-reload': 'test/integration/deploy/tools.test.ts' },
   'docs/installation.md': {
     'npm install --global': 'test/platforms/hosts/first-cluster.ts',
+    'tar -xf coxswain-linux': 'test/platforms/hosts/standalone/install-and-test.sh',
     'sudo install -m 644 deploy/': { reason: 'changes the host; the workflow runs it on Ubuntu' },
   },
   'docs/development/releasing.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },

@@ -5,7 +5,7 @@ import { engines, peerDependencies } from '../../../package.json';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { root } from './source-tree.ts';
 
-const [, oldest = '', next = ''] = /^\^(\d+\.\d+)\.0 \|\| >=(\d+\.\d+)\.0$/.exec(engines.node) ?? [];
+const oldest = Number(/^>=(\d+)$/.exec(engines.node)?.[1]);
 
 /** Returns what check-node.sh prints on a host with this version of Node.js. */
 function checkNode(major: number, minor: number): string {
@@ -15,15 +15,14 @@ function checkNode(major: number, minor: number): string {
   return spawnSync(path.join(root, 'deploy/build/check-node.sh'), options).stderr;
 }
 
-test('the README names the versions of Node.js that package.json allows', () => {
-  expect(readFileSync(path.join(root, 'README.md'), 'utf8')).toContain(`${oldest}+ or ${next}+`);
+test('the README names the oldest Node.js that package.json allows', () => {
+  expect(readFileSync(path.join(root, 'README.md'), 'utf8')).toContain(`(https://nodejs.org) ${oldest} or later`);
 });
 
-test.each([oldest, next])('make accepts Node.js %s, and rejects the versions before it', (version) => {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  expect(checkNode(major, minor)).toBe('');
-  expect(checkNode(major, minor - 1)).toContain(`${oldest} and ${next} are the oldest`);
-  expect(checkNode(major - 1, 99)).toContain('is not supported');
+test('make accepts that version and later ones, and rejects earlier ones', () => {
+  expect(checkNode(oldest, 0)).toBe('');
+  expect(checkNode(oldest + 1, 0)).toBe('');
+  expect(checkNode(oldest - 1, 99)).toContain(`is not supported\nfix:    install Node.js ${oldest} or later`);
 });
 
 test.each(Object.entries(peerDependencies))('the range of %s names the version that the tests install', (_, range) => {

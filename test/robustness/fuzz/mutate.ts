@@ -78,7 +78,7 @@ export function mutateJson(input: Buffer, random: Random): Buffer {
     return input;
   }
   const members: (readonly [parent: Record<string, JsonValue>, key: string])[] = [];
-  for (const pending = [document]; pending.length > 0 && members.length < 2000; ) {
+  for (const pending = [document]; pending.length > 0 && members.length < 2000;) {
     const node = pending.pop();
     if (typeof node !== 'object' || node === null) continue;
     for (const [key, value] of Object.entries(node)) {

@@ -31,7 +31,7 @@ export function utf8(texts: readonly string[]): readonly Buffer[] {
 /** Splits a byte stream at positions that depend only on its content, as a network may. */
 export function chunksOf(input: Buffer): readonly Buffer[] {
   const chunks: Buffer[] = [];
-  for (let at = 0; at < input.length; ) {
+  for (let at = 0; at < input.length;) {
     const end = at + 1 + (input[at] as number) * (1 + (input.length >> 12));
     chunks.push(input.subarray(at, end));
     at = end;

@@ -145,7 +145,7 @@ export class SimDisk {
     file.unsynced = [];
   }
   #tearWrite(image: { bytes: Buffer }, write: Write): void {
-    for (let at = 0; at < write.bytes.length; ) {
+    for (let at = 0; at < write.bytes.length;) {
       const length = Math.min(sectorBytes - ((write.position + at) % sectorBytes), write.bytes.length - at);
       if (this.#world.chance(0.5)) put(image, write.position + at, write.bytes.subarray(at, at + length));
       at += length;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   checkLinearizable,
   compareAndSwap,
@@ -177,12 +177,12 @@ function historyOf(calls: typeof steps extends fc.Arbitrary<infer T> ? T : never
   });
 }
 
-test('any history of a map is linearizable, whatever the durations of the calls', () => {
-  fc.assert(fc.property(steps, (calls) => checkLinearizable(historyOf(calls)).kind === 'linearizable'));
+test('any history of a map is linearizable, whatever the durations of the calls', async () => {
+  await fc.assert(fc.property(steps, (calls) => checkLinearizable(historyOf(calls)).kind === 'linearizable'));
 });
 
-test('a late read of an overwritten value is never linearizable', () => {
-  fc.assert(
+test('a late read of an overwritten value is never linearizable', async () => {
+  await fc.assert(
     fc.property(steps, (calls) => {
       const end = 10 * calls.length + 100;
       const history = [

@@ -31,7 +31,7 @@ export class WatchChecks {
   }
 
   delivered(events: readonly Event[]): void {
-    for (let at = 0; at < events.length; ) {
+    for (let at = 0; at < events.length;) {
       const revision = modRevisionOf(events[at]);
       let end = at;
       while (end < events.length && modRevisionOf(events[end]) === revision) end++;

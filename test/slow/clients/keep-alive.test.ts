@@ -1,22 +1,24 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { Agent, type AgentOptions } from 'node:https';
+import type { AgentOptions } from 'node:https';
 import path from 'node:path';
 import { CoreV1Api, createConfiguration, KubeConfig, ServerConfiguration } from '@kubernetes/client-node';
+import { Agent } from 'undici';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 import { bundle } from '../../integration/contract/server.ts';
 import { fetched, run } from '../../integration/clients/server.ts';
 
-const majors = ['20', '22', '24'];
+/** The nodes, the GitHub Action and hosts run these versions. */
+const majors = ['20', '24', '26'];
 /** Each round has four requests. */
 const rounds = 500;
 /** Around the size of a TLS record, of a socket's buffer, and of a request that the server processes in slices. */
 const sizes = [60_000, 60_000, 1, 16_300, 200_000, 66_000, 100, 33_000, 70_000, 5000, 400_000];
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
 
-/** Finds a version in NODE20_BIN, NODE22_BIN or NODE24_BIN, or installs it. */
+/** Finds a version in a variable such as NODE20_BIN, or installs it. */
 function nodeBinary(major: string): string | undefined {
   const given = process.env[`NODE${major}_BIN`];
   if (given !== undefined) return given;
@@ -26,21 +28,22 @@ function nodeBinary(major: string): string | undefined {
 }
 
 /** The client creates an agent for each request, unless it is given one. */
-async function keptAliveClient(kubeconfig: string): Promise<{ core: CoreV1Api; agent: Agent; sockets: Set<unknown> }> {
+async function keptAliveClient(kubeconfig: string): Promise<{ core: CoreV1Api; agent: Agent; connections: URL[] }> {
   const config = new KubeConfig();
   config.loadFromFile(kubeconfig);
   const options: AgentOptions = {};
   await config.applyToHTTPSOptions(options);
-  const agent = new Agent({ ca: options.ca, cert: options.cert, key: options.key, keepAlive: true, maxSockets: 1 });
-  const sockets = new Set<unknown>();
-  agent.on('free', (socket) => sockets.add(socket));
+  const { ca, cert, key } = options;
+  const agent = new Agent({ connect: { ca, cert, key }, connections: 1, allowH2: false });
+  const connections: URL[] = [];
+  agent.on('connect', (origin) => connections.push(origin));
   const configuration = createConfiguration({
     baseServer: new ServerConfiguration(config.getCurrentCluster()?.server ?? '', {}),
     authMethods: {
-      default: { getName: () => 'agent', applySecurityAuthentication: (context) => context.setAgent(agent) },
+      default: { getName: () => 'agent', applySecurityAuthentication: (context) => context.setDispatcher(agent) },
     },
   });
-  return { core: new CoreV1Api(configuration), agent, sockets };
+  return { core: new CoreV1Api(configuration), agent, connections };
 }
 
 for (const major of majors) {
@@ -69,7 +72,7 @@ for (const major of majors) {
     });
 
     test('serves the JavaScript client on one connection', async () => {
-      const { core, agent, sockets } = await keptAliveClient(kubeconfig);
+      const { core, agent, connections } = await keptAliveClient(kubeconfig);
       const namespace = 'default';
       for (let i = 0; i < rounds; i++) {
         const name = `javascript-${i}`;
@@ -79,8 +82,8 @@ for (const major of majors) {
         expect((await core.readNamespacedConfigMap({ namespace, name })).data).toEqual(second);
         await core.deleteNamespacedConfigMap({ namespace, name });
       }
-      agent.destroy();
-      expect(sockets.size).toBe(1);
+      await agent.close();
+      expect(connections).toHaveLength(1);
     });
 
     (hasPython ? test : test.skip)('serves the Python client on one connection', async () => {

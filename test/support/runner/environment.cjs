@@ -2,21 +2,11 @@
 //
 // Jest gives each test file a context whose global object is a proxy. V8 cannot optimize lookups in it, so each use of
 // `Object`, `Math` or `Map` leaves JavaScript. DONT_CONTEXTIFY keeps the isolation without that cost.
-const { AsyncLocalStorage } = require('node:async_hooks');
 const { rmSync } = require('node:fs');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const { reuseRsaKeys } = require('./reuse-rsa-keys.cjs');
 const { shareScriptsWith } = require('./share-scripts.cjs');
-
-// In Node.js 20 and 22, an AsyncLocalStorage that was used slows down every promise of the process and keeps its test
-// file in memory, until it is disabled.
-const usedStorages = new Set();
-const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
-  usedStorages.add(this);
-  return run.apply(this, args);
-};
 
 module.exports = class Environment extends TestEnvironment {
   constructor(config, context) {
@@ -37,8 +27,6 @@ module.exports = class Environment extends TestEnvironment {
   }
 
   async teardown() {
-    for (const storage of usedStorages) storage.disable();
-    usedStorages.clear();
     // See pkg/recording/running-tests.ts. A cluster that was never stopped must not reach the next file.
     delete globalThis[Symbol.for('coxswain.running-tests.v1')];
     for (const directory of this.global.directoriesToRemove) rmSync(directory, { recursive: true, force: true });

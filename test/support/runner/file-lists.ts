@@ -10,7 +10,7 @@ export const basicIntegrationFiles: readonly string[] = [
 ];
 
 /** The tests of TLS, certificates, HTTP and the bundle, which depend most on the version of Node.js. */
-export const node24Files: readonly string[] = [
+export const node20Files: readonly string[] = [
   'cmd/coxswain/',
   'pkg/apiserver/guards.test.ts',
   'pkg/apiserver/outgoing/',

@@ -43,7 +43,7 @@ const stagesByProgram: Readonly<Record<string, string>> = {
   javac: 'fixtures',
   mvn: 'fixtures',
   python3: 'fixtures',
-  micromamba: 'binaries differential readme-hosts',
+  micromamba: 'binaries differential hosts readme-hosts',
   shellcheck: 'shellcheck',
   ruby: 'vagrantfile',
   chromium: 'dashboard',
@@ -52,7 +52,7 @@ const stagesByProgram: Readonly<Record<string, string>> = {
   etcd: 'slow',
   '.cache/etcd-tools/usr/bin/etcd': 'slow',
   '.cache/clients/kubectl': 'replay replay-1.34 slow clients',
-  '.cache/clients/node-24/bin/node': 'node-24 examples',
+  '.cache/clients/node-20/bin/node': 'node-20',
 };
 
 function run(name: string): Promise<StageResult> {

@@ -1,6 +1,5 @@
 /** What a stage of a test run is, and the usual ways to build one. `stages.ts` lists them. */
 import { availableParallelism } from 'node:os';
-import { hasInterruptBudget } from '../../../cmd/coxswain/jit-flags.ts';
 import type { Need } from './stage-needs.ts';
 
 /**
@@ -33,14 +32,8 @@ type Runnable = Pick<Stage, 'command' | 'isJest' | 'env'>;
 
 export const jestProgram = 'node_modules/jest/bin/jest.js';
 
-/**
- * Tests run much code only briefly, and each test file starts without optimized code. Node.js 20 would spend a sixth of
- * their CPU time on optimizing, so this makes it wait about ten times as long.
- */
-const jitFlags = hasInterruptBudget(process.versions.v8) ? ['--interrupt-budget=700000'] : [];
-
 export function node(...args: readonly string[]): Command {
-  return [process.execPath, ...jitFlags, ...args];
+  return [process.execPath, ...args];
 }
 
 export function script(file: string, ...args: readonly string[]): Command {

@@ -1,7 +1,7 @@
 /** The stages of each Make target, in the order in which they start. */
 import path from 'node:path';
-import { basicIntegrationFiles, clusterSample, node24Files } from './file-lists.ts';
-import { node24Program, type Need } from './stage-needs.ts';
+import { basicIntegrationFiles, clusterSample, node20Files } from './file-lists.ts';
+import { node20Program, type Need } from './stage-needs.ts';
 import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
 import type { Command, Stage } from './stage.ts';
 
@@ -85,11 +85,12 @@ export const ciStages: readonly Stage[] = [
   { ...check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']), env: withoutExtraCas },
   { ...check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')), env: withoutExtraCas },
   {
-    name: 'node-24',
+    // The nodes run this version, whichever one the host has.
+    name: 'node-20',
     command: [
-      node24Program,
+      node20Program,
       jestProgram,
-      node24Files.join('|'),
+      node20Files.join('|'),
       '--runInBand',
       '--selectProjects',
       'unit',
@@ -98,9 +99,9 @@ export const ciStages: readonly Stage[] = [
     isJest: true,
     env: {
       ...withoutExtraCas,
-      PATH: `${path.dirname(node24Program)}${path.delimiter}${process.env['PATH']}`,
+      PATH: `${path.dirname(node20Program)}${path.delimiter}${process.env['PATH']}`,
     },
-    needs: ['node 24'],
+    needs: ['node 20'],
     sharing: 'core',
   },
   // In the background, these two would end long after all other stages.
@@ -155,7 +156,7 @@ export const longStages: readonly Stage[] = [
   check('simulation', [simulation, '26', '275']),
   check('costs', ['test/bench/run.sh', 'costs']),
   { name: 'clients', ...jestProject('clients'), needs: ['recorded kubectl'] },
-  { name: 'examples', ...jestProject('examples'), needs: ['node 24'] },
+  { name: 'examples', ...jestProject('examples'), needs: [] },
   {
     name: 'fixtures',
     command: ['test/e2e/fixtures/run.sh'],
@@ -196,7 +197,7 @@ export const longStages: readonly Stage[] = [
   {
     name: 'hosts',
     command: ['test/platforms/hosts/run.sh', 'quick'],
-    needs: ['git', 'debootstrap', 'root', 'nodes'],
+    needs: ['git', 'debootstrap', 'micromamba', 'root', 'nodes'],
     preparedBy: ['images'],
     sharing: 'none',
   },

@@ -32,7 +32,7 @@ test.each([
   const sent = 1_000_000;
   socket.write(Buffer.concat(Array.from({ length: sent }, () => flood)));
   // The server stops reading after it has sent GOAWAY.
-  for (let before = -1; before !== socket.bytesWritten - socket.writableLength; ) {
+  for (let before = -1; before !== socket.bytesWritten - socket.writableLength;) {
     before = socket.bytesWritten - socket.writableLength;
     for (let i = 0; i < 100; i++) await turn();
   }

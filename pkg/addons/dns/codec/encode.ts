@@ -39,7 +39,7 @@ export function encodeReply(request: Request, reply: Reply): CompressedMessage {
   if (withoutAdditionals.bytes.length <= limit) return withoutAdditionals;
   let low = 0;
   let best = write(request, { ...bare, truncated: true, answers: [], authorities: [] });
-  for (let high = reply.answers.length; low < high; ) {
+  for (let high = reply.answers.length; low < high;) {
     const middle = (low + high + 1) >> 1;
     const attempt = write(request, {
       ...bare,

@@ -19,7 +19,7 @@ const requestsPerAttemptMax = 10;
 /** Returns how often upstream tries in an hour, if its delay doubles from `baseMs` up to `maxMs`. */
 export function attemptsWithBackoff(baseMs: number, maxMs: number): number {
   let attempts = 1;
-  for (let elapsedMs = baseMs; elapsedMs <= hourSeconds * 1000; ) {
+  for (let elapsedMs = baseMs; elapsedMs <= hourSeconds * 1000;) {
     attempts++;
     elapsedMs += backoffMs({ baseMs, factor: 2, maxMs, jitter: 0 }, attempts);
   }

@@ -29,7 +29,7 @@ const json =
     response.writeHead(code, { 'content-type': 'application/json' }).end(`${JSON.stringify(value)}\n`);
   };
 const usual: typeof answers = {
-  'GET /images/node:24-trixie-slim/json': json({ Id: 'base' }),
+  'GET /images/node:26-trixie-slim/json': json({ Id: 'base' }),
   'POST /containers/create': json({ Id: 'made' }, 201),
   'PUT /containers/made/archive': json({}),
   'POST /containers/made/attach': (response) => response.end('  .. images: image: pause\r\n'),
@@ -137,7 +137,7 @@ test("the build waits for the relay to a mirror on the host's loopback", async (
 });
 
 test('pulls a missing base image, and suggests a fix if the pull fails', async () => {
-  const missing = { 'GET /images/node:24-trixie-slim/json': json({ message: 'no such image' }, 404) };
+  const missing = { 'GET /images/node:26-trixie-slim/json': json({ message: 'no such image' }, 404) };
   const pull = (response: ServerResponse): void => {
     answers = {};
     json({ status: 'Download complete' })(response);
@@ -147,8 +147,8 @@ test('pulls a missing base image, and suggests a fix if the pull fails', async (
   expect(requested).toContain('POST /images/create');
   answers = { ...missing, 'POST /images/create': json({ message: 'lookup registry-1.docker.io: no such host' }, 500) };
   await expect(build()).rejects.toMatchObject({
-    message: expect.stringMatching(/cannot pull node:24-trixie-slim.*no such host/),
-    fix: expect.stringContaining('docker pull node:24-trixie-slim'),
+    message: expect.stringMatching(/cannot pull node:26-trixie-slim.*no such host/),
+    fix: expect.stringContaining('docker pull node:26-trixie-slim'),
   });
 });
 

@@ -6,7 +6,7 @@ import { hostCredentials } from '../../../images/outbound/host-credentials.ts';
 import { followEngine, unlessMissing, type EngineProgress } from './engine.ts';
 
 /** An official image for amd64 and arm64, in which the node image can be built. */
-export const officialImage = 'node:24-trixie-slim';
+export const officialImage = 'node:26-trixie-slim';
 
 /** Whether the engine has an image. If `architecture` is given, a copy that would run under emulation does not count. */
 export async function hasImage(docker: Docker, name: string, architecture?: string): Promise<boolean> {

@@ -114,7 +114,7 @@ function readAction(
 ): ActionEnd | string {
   add('left', open, '{{');
   let depth = 0;
-  for (let at = from; at < text.length; ) {
+  for (let at = from; at < text.length;) {
     const close = isMatch(/\s*\s-\}\}|\}\}/y, text, at);
     if (close !== undefined) {
       if (depth > 0) return 'unclosed left paren';

@@ -45,7 +45,7 @@ export function tableOptions({ flags }: Call, query: Query = {}): ServerRequest 
 export async function listTables(call: Call, location: ObjectLocation, query: Query): Promise<readonly TableRows[]> {
   const tables: TableRows[] = [];
   const limit = call.flags.has('sort-by') ? undefined : call.flags.int('chunk-size', 500) || undefined;
-  for (let token: string | undefined; ; ) {
+  for (let token: string | undefined; ;) {
     const reply = await call.server.json<KubeList>(
       'GET',
       pathOf(location),

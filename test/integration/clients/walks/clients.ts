@@ -28,25 +28,19 @@ const kubectl = (name: string): Client => ({
   expected: { ...streams, pages: '4 requests', conflict: 'Conflict', absent: 'NotFound' },
 });
 
-/** Version 2 needs Node.js 22.19. */
-const newNode = ((): string | undefined => {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  return major > 22 || (major === 22 && minor >= 19) ? process.execPath : fetched('node-24/bin/node');
-})();
-
-const clientNode = (folder: string, node: string | undefined): Client => {
+const clientNode = (folder: string): Client => {
   const entry = path.join(folder, 'node_modules/@kubernetes/client-node/dist/index.js');
   return {
     name: `@kubernetes/client-node ${versionIn(path.join(path.dirname(entry), '../package.json'))}`,
-    missing: missing({ '@kubernetes/client-node': entry, 'Node.js 22.19': node }),
+    missing: missing({ '@kubernetes/client-node': entry }),
     walk: (env) =>
-      run(node ?? '', ['--import', 'tsx', path.join(programs, 'client-node.ts'), entry], { cwd: root, env }),
+      run(process.execPath, ['--import', 'tsx', path.join(programs, 'client-node.ts'), entry], { cwd: root, env }),
     expected: streams,
   };
 };
 
 function versionIn(file: string): string {
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { readonly version: string }).version : '2';
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { readonly version: string }).version : '1';
 }
 
 export const clients: readonly Client[] = [
@@ -78,8 +72,8 @@ export const clients: readonly Client[] = [
     walk: (env) => run(python, [path.join(programs, 'kubernetes_walk.py')], { env }),
     expected: streams,
   },
-  clientNode(root, process.execPath),
-  clientNode(path.join(root, '.cache/clients/client-node-2'), newNode),
+  clientNode(root),
+  clientNode(path.join(root, '.cache/clients/client-node-1')),
   kubectl('kubectl-debian'),
   kubectl('kubectl'),
   ...browserClients(),

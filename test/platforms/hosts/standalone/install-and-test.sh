@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the standalone archive with the manual's commands, and runs the Go tests beside this file.
+# Installs the standalone archive with the commands of docs/installation.md, and runs the Go tests beside this file.
 set -euo pipefail
 cd "$(dirname "$0")"
 if command -v node; then

@@ -1,17 +1,17 @@
 #!/bin/bash
-# Unpacks conda-forge's Node.js 24 and its libraries into .cache/clients/node-24, unless it is there. node-24.sha256 pins
+# Unpacks conda-forge's Node.js 20 and its libraries into .cache/clients/node-20, unless it is there. node-20.sha256 pins
 # the packages, as "micromamba list --explicit --sha256" names them.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-target=$PWD/.cache/clients/node-24
-checksums=$PWD/test/support/node-24.sha256
+target=$PWD/.cache/clients/node-20
+checksums=$PWD/test/support/node-20.sha256
 [ ! -x "$target/bin/node" ] || exit 0
 if [ "$(uname -m)" != x86_64 ]; then
-  echo 'Node.js 24 is pinned for x86_64 only; set NODE24_BIN for the tests that need it'
+  echo 'Node.js 20 is pinned for x86_64 only; set NODE20_BIN for the tests that need it'
   exit
 fi
 for program in curl unzip zstd; do
-  command -v $program > /dev/null || { echo "Node.js 24 is not downloaded, because this host lacks $program"; exit; }
+  command -v $program > /dev/null || { echo "Node.js 20 is not downloaded, because this host lacks $program"; exit; }
 done
 
 mkdir -p "$(dirname "$target")"
