@@ -132,8 +132,12 @@ const invalidRequests: readonly (readonly [string, Request, string])[] = [
   ['a gate without effect', gate('QOSReserved'), 'QOSReserved=true is not supported'],
   ['a gate of an earlier version', gate('AnyVolumeDataSource'), 'select Kubernetes 1.3'],
   ['a missing snapshot', { from: 'missing.tar' }, 'missing.tar'],
-  ['a snapshot with a pod range', { ...podRange('10.32.0.0/16'), from: 'saved.tar' }, 'the snapshot determines'],
-  ['a snapshot with a gate', { ...gate('ImageVolume'), from: 'saved.tar' }, 'the snapshot determines'],
+  [
+    'a saved cluster with a pod range',
+    { ...podRange('10.32.0.0/16'), from: 'saved.tar' },
+    'the saved cluster determines',
+  ],
+  ['a saved cluster with a gate', { ...gate('ImageVolume'), from: 'saved.tar' }, 'the saved cluster determines'],
   ['a host without a driver', { brokenDrivers: ['namespaces', 'docker'] }, 'no driver can create this cluster'],
 ];
 

@@ -50,7 +50,7 @@ export const singleNodeOptions: OptionTable = {
     {
       name: 'from',
       type: 'string',
-      description: 'Restore this snapshot, from GET /saved of a control API, unless the file of --state exists.',
+      description: 'Restore this saved cluster, from GET /saved of a control API, unless the file of --state exists.',
     },
     { name: 'tls-san', type: 'list', description: "Additional names and addresses for the API server's certificate." },
     {
@@ -71,7 +71,7 @@ export const singleNodeOptions: OptionTable = {
       type: 'string',
       default: defaultServiceCidr,
       description:
-        'Service CIDR. For dual-stack, add an IPv6 CIDR after a comma. With --from, pass that of the snapshot.',
+        'Service CIDR. For dual-stack, add an IPv6 CIDR after a comma. With --from, pass that of the saved cluster.',
     },
     {
       name: 'fast-timers',

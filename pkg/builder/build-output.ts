@@ -26,7 +26,7 @@ const fixes: readonly (readonly [RegExp, Advice])[] = [
     'remove that option from RUN --mount; instead of U, use uid= and gid= or a COPY --chown',
   ],
   [/no space left on device/, advice`free some disk space, for example with ${coxswain('prune')}`],
-  [/code = Unavailable|error reading from server/, 'the build engine has exited; check that the host has free memory'],
+  [/code = Unavailable|error reading from server/, 'the builder has exited; check that the host has free memory'],
   [
     /\/var\/lib\/containerd|snapshot .* not (found|exist)/,
     advice`the build cache may be damaged; ${coxswain('prune')} removes it`,

@@ -60,7 +60,7 @@ export function connectToService(cache: BuildCache, hasOwnContext: boolean): Pro
 
 function startError(cache: BuildCache, reason: string): ClusterError {
   const fix = advice`see ${cache.pathOf(cacheParts.log)}; if the build cache is damaged, ${coxswain('prune')} removes it`;
-  return new ClusterError('boot-failed', `cannot start the build engine: ${reason}`, fix);
+  return new ClusterError('boot-failed', `cannot start the builder: ${reason}`, fix);
 }
 
 /** The process exits at once if the cluster has a service already. */
@@ -119,7 +119,7 @@ async function takeLease(target: BuildTarget, cacheBytesMax: number): Promise<Le
     const route = `${serviceRoutes.lease}?cacheBytesMax=${cacheBytesMax}`;
     const request = httpRequest({ socketPath, path: route, method: 'POST', agent: false, signal: target.signal });
     request.on('error', () => undefined).flushHeaders();
-    const notice = setTimeout(() => target.progress.note('Waiting for the build engine and its cache'), silentMsMax);
+    const notice = setTimeout(() => target.progress.note('Waiting for the builder and its cache'), silentMsMax);
     const [response] = (await once(request, 'response').finally(() => clearTimeout(notice))) as [IncomingMessage];
     if (response.statusCode !== 200) {
       const { message } = (await json(response).finally(() => request.destroy())) as { readonly message: string };

@@ -5,11 +5,11 @@ const stateFlag = '"coxswain control-plane --state FILE"';
 /** The formats of saved files, and how to open each of them. */
 export const formats = {
   cluster: {
-    title: 'a cluster snapshot from "coxswain save"',
+    title: 'a saved cluster from "coxswain save"',
     fix: `restore it with "coxswain create --from FILE", or serve its objects with ${stateFlag}`,
   },
   node: {
-    title: 'a snapshot of a Testcontainers cluster',
+    title: 'a saved Testcontainers cluster',
     fix: `restore it with withSavedCluster() of CoxswainContainer, or serve its objects with ${stateFlag}`,
   },
   etcd: { title: 'an etcd snapshot', fix: `serve its objects with ${stateFlag}` },

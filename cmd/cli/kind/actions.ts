@@ -64,7 +64,7 @@ function nodesOf(clusters: Clusters, name: string): readonly string[] {
 async function requireKindSnapshot(file: string, name: string): Promise<void> {
   const { nodes } = await readManifest(file);
   if (nodes.some((node) => node.hostname !== kindHostname(name, node.name)))
-    throw new OptionError(`--from: ${file} is not a snapshot of a kind cluster named "${name}"`);
+    throw new OptionError(`--from: ${file} is not a saved kind cluster named "${name}"`);
 }
 
 /** Only a user who has installed the docker command gets changes in the engine. */

@@ -96,7 +96,7 @@ async function openPortBeside(stateDirectory: string, pid: number, address: stri
   const enter = new Toolbox(stateDirectory).enter(pid, ['net'], []);
   const [listener] = await openPortsThrough(enter, [{ protocol: 'TCP', candidates: [port], address }]);
   if (listener === undefined) {
-    throw new Error(`cannot open port ${port} of ${address} for the build engine`);
+    throw new Error(`cannot open port ${port} of ${address} for the builder`);
   }
   return listener.server as Server;
 }

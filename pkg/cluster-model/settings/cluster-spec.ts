@@ -186,14 +186,14 @@ function agreesWithSnapshot(name: SettingName, spec: ClusterSpec, saved: Cluster
   return isDeepStrictEqual(spec[name], saved[name]);
 }
 
-/** Returns `spec` without the settings that a snapshot determines. Throws unless `saved` shows that it has them. */
+/** Returns `spec` without the settings that a saved cluster determines. Throws unless `saved` shows that it has them. */
 export function withoutSavedSettings(spec: ClusterSpec, saved: ClusterSpec): ClusterSpec {
   const other = settingRows.find(
     ({ name, isSaved }) => isSaved && spec[name] !== undefined && !agreesWithSnapshot(name, spec, saved),
   );
   if (other !== undefined) {
     throw new OptionError(
-      advice`${other.label}: the snapshot determines this setting; omit it (as a flag, or in the config file) or ${setting('from')}`,
+      advice`${other.label}: the saved cluster determines this setting; omit it (as a flag, or in the config file) or ${setting('from')}`,
     );
   }
   return specOf(({ name, isSaved }) => (isSaved && name !== 'kindName' ? undefined : spec[name]));

@@ -169,5 +169,5 @@ test.each([
   ['featureGates: {MemoryQoS: true}', { featureGates: { MemoryQoS: true } }, '--feature-gates'],
 ])("kind's %j needs a snapshot with that setting", (text, saved, flag) => {
   expect(() => withoutSavedSettings(besideSnapshot(text), saved)).not.toThrow();
-  expect(() => withoutSavedSettings(besideSnapshot(text), {})).toThrow(`${flag}: the snapshot determines`);
+  expect(() => withoutSavedSettings(besideSnapshot(text), {})).toThrow(`${flag}: the saved cluster determines`);
 });

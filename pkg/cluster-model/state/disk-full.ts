@@ -38,6 +38,6 @@ export async function requireSpace(directory: string, bytes: number): Promise<vo
   const free = await freeBytes(directory);
   if (bytes <= free) return;
   const mib = (count: number): string => `${Math.ceil(count / 2 ** 20)} MiB`;
-  const message = `the snapshot needs ${mib(bytes)}, but the disk that contains ${directory} has only ${mib(free)} free`;
+  const message = `the saved cluster needs ${mib(bytes)}, but the disk that contains ${directory} has only ${mib(free)} free`;
   throw new ClusterError('disk-full', message, freeSpaceHint(directory));
 }

@@ -78,7 +78,7 @@ export async function openNode(name: string, target: RestoreTarget): Promise<Ope
   const { keys, state } = await readState(file, clock.nowMs(), target.features).catch((cause: unknown) => {
     throw new OptionError(`the saved cluster cannot be opened: ${name} is damaged`, { cause });
   });
-  for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'omitted from the snapshot');
+  for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'omitted from the saved cluster');
   return {
     file,
     keys,
@@ -106,7 +106,7 @@ export async function restoreVolumesAndImages(
     const archive = partOf(file, 'images.tar');
     if (archive === undefined) return;
     await images.load(archive).catch((cause: unknown) => {
-      throw new Error(`cannot import the images of the snapshot: ${errorMessage(cause)}`, { cause });
+      throw new Error(`cannot import the images of the saved cluster: ${errorMessage(cause)}`, { cause });
     });
   };
   await Promise.all([unpack(), importImages()]);

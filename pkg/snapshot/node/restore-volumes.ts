@@ -40,6 +40,6 @@ export async function restoreVolumes(
     if (await hasContent(path.join(root, mountPoint))) exclusions.push(`--exclude=${mountPoint.slice(1)}`);
   }
   await extractTar(archive, root, { wrap: (tar) => [...tar, ...exclusions] }).catch((cause: unknown) => {
-    throw new Error('cannot extract the volumes of the snapshot', { cause });
+    throw new Error('cannot extract the volumes of the saved cluster', { cause });
   });
 }

@@ -71,7 +71,7 @@ export async function requireBuildSocket(stateDirectory: string): Promise<string
   if (!(await canConnect({ path: socket }))) {
     const log = forwarderFiles.log.pathIn(stateDirectory);
     const fix = advice`run ${coxswain('stop')} and ${coxswain('start')}; if that does not help, see ${log}`;
-    throw new ClusterError('not-up', "the cluster's port forwarder has no socket for the build engine", fix);
+    throw new ClusterError('not-up', "the cluster's port forwarder has no socket for the builder", fix);
   }
   return socket;
 }

@@ -330,7 +330,7 @@ export class NamespacesBackend implements ClusterBackend {
     const { stateDirectory, host } = this.#context;
     const images = await this.#imagesForChange();
     const pruned = await images.prune(() => listUsersForPrune(stateDirectory), progress);
-    progress('updating the build engine');
+    progress('updating the builder');
     await removeFromEngine({ ...host, stateDirectory }, pruned.names, cacheBytesMax);
     return pruned;
   }
