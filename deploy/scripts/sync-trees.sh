@@ -16,6 +16,8 @@ errors=$(find -H "$@" '(' -type d -o -type f ')' -newerct "@$since" -printf '%D:
 status=$?
 # Pods remove files meanwhile, so a file that cannot be opened is not an error.
 if echo "$errors" | grep 'error syncing' >&2; then exit 1; fi
+# A path beyond 4,096 bytes cannot be opened either.
+if echo "$errors" | grep -q 'File name too long'; then exec sync --file-system -- "$@"; fi
 case $status in
   # This fails if the first programs of the pipeline cannot run, or cannot reach the trees.
   0 | 123) find -H "$@" -maxdepth 0 -printf '' && sort -z < /dev/null && cut -zf1 < /dev/null ;;

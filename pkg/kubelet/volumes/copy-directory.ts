@@ -22,6 +22,15 @@ export async function makeClaimDirectory(directory: string): Promise<void> {
 /** Returns the temporary path of an incomplete copy. */
 export const partOf = (target: string): string => path.join(path.dirname(target), `.${path.basename(target)}.part`);
 
+async function syncTree(directory: string, signal: AbortSignal): Promise<void> {
+  const filesAndDirectories = ['(', '-type', 'd', '-o', '-type', 'f', ')'];
+  const sync = ['sync', '--', '{}', '+'];
+  // A path beyond 4,096 bytes can be opened only from its parent, which takes a process for each directory.
+  const longPaths = ['-path', `${'?'.repeat(1000)}*`, '-execdir', ...sync];
+  const actions = ['(', ...longPaths, '-o', '-exec', ...sync, ')'];
+  await promisify(execFile)('find', [directory, ...filesAndDirectories, ...actions], { signal });
+}
+
 /**
  * Copies a directory. The target appears only once it is fully on disk. Concurrent writes to the source may or may not
  * be included.
@@ -31,11 +40,7 @@ export async function copyDirectory(source: string, target: string, signal: Abor
   await removeTree(part);
   try {
     await copyTree(source, part, { signal });
-    await promisify(execFile)(
-      'find',
-      [part, '(', '-type', 'd', '-o', '-type', 'f', ')', '-exec', 'sync', '--', '{}', '+'],
-      { signal },
-    );
+    await syncTree(part, signal);
     await rename(part, target);
   } catch (err) {
     await removeTree(part);

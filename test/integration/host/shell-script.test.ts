@@ -99,6 +99,17 @@ describe('sync-trees.sh', () => {
     await expect(syncWith('echo "sync: error opening file" >&2; exit 1')).resolves.toBe('');
   });
 
+  test('syncs the file system if a path is too long to open', async () => {
+    const descend = 'cd "$0"; for _ in $(seq 25); do mkdir "$1"; cd "$1"; done';
+    await mustRun('bash', ['-ec', descend, at('source'), 'd'.repeat(200)]);
+    try {
+      await syncWith('[ "$1" != --file-system ] || exec echo "$@" >> "$LOG"; exec /bin/sync "$@"');
+      expect(readFileSync(at('log'), 'utf8')).toBe(`--file-system -- ${at('source')}\n`);
+    } finally {
+      await mustRun('rm', ['-r', at('source')]);
+    }
+  });
+
   test('fails if the disk does', async () => {
     await expect(syncWith('echo "sync: error syncing file" >&2; exit 1')).rejects.toThrow('error syncing file');
   });
