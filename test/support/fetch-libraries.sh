@@ -8,7 +8,8 @@ mkdir -p "$2"; to=$(readlink -f "$2")
 cd "$1"
 if command -v mvn > /dev/null && ! cmp -s pom.xml "$to/pom.xml"; then
   rm -rf "$to/java"
-  mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$to/java"
+  mvn -q -B enforcer:enforce org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
+    -DoutputDirectory="$to/java"
   cp pom.xml "$to/"
 fi
 if command -v python3 > /dev/null && ! cmp -s requirements.txt "$to/requirements.txt"; then

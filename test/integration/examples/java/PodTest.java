@@ -1,32 +1,17 @@
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import module java.base;
+import module java.net.http;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.HexFormat;
-import java.util.regex.Pattern;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
-/** A test against a real API server that needs only the JDK (17 or later): java PodTest.java */
+/** A test against a real API server that needs only the JDK (25 or later): java PodTest.java */
 public class PodTest {
-  public static void main(String[] arguments) throws Exception {
+  void main() throws Exception {
     try (var cluster = new Cluster()) {
       cluster.send("POST", "/api/v1/namespaces/default/pods", """
           {"metadata": {"name": "web"}, "spec": {"containers": [{"name": "c", "image": "nginx"}]}}""");
       while (!cluster.send("GET", "/api/v1/namespaces/default/pods/web", "").contains("\"phase\":\"Running\"")) Thread.sleep(10);
-      System.out.println("the pod runs");
+      IO.println("the pod runs");
     }
   }
 }
