@@ -91,8 +91,10 @@ test('without privileges, the container says what it needs', async () => {
 });
 
 testWith('mvn')('the Java recipe runs a pod', async () => {
-  const java = ['java', '--class-path', `${libraries}/java/*`, 'Example.java'];
-  expect(await run(blockOf('docs/testcontainers.md', 'class Example'), 'Example.java', java)).toBe('Running\n');
+  // By default, the JVM writes its warnings to standard output, such as one about the cgroups of the engine's sandbox.
+  const logFlags = ['-Xlog:disable', '-Xlog:all=warning:stderr'];
+  const java = ['java', ...logFlags, '--class-path', `${libraries}/java/*`, 'Example.java'];
+  expect(await run(blockOf('docs/testcontainers.md', 'void main()'), 'Example.java', java)).toBe('Running\n');
 });
 
 testWith('go')('the Go recipe runs a pod', async () => {

@@ -84,7 +84,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   },
   'docs/testcontainers.md': {
     'my-app:latest': 'test/e2e/containers/cluster.test.ts',
-    'class Example': recipes,
+    'void main()': recipes,
     'func TestPod': recipes,
     DockerContainer: recipes,
   },
