@@ -1,5 +1,6 @@
 module coxswain.test/oracles
 
+// The x509 oracle runs with Go 1.26. See x509/answers.ts.
 go 1.26.0
 
 require (

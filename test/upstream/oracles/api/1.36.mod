@@ -1,6 +1,6 @@
 module coxswain.test/api
 
-go 1.26.0
+go 1.27.0
 
 require (
 	coxswain.test/oracles v0.0.0

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import path from 'node:path';
 import { keyPairErrors } from '../../../../pkg/base/crypto/key-pair.ts';
 import { firstCertificate } from '../../../../pkg/base/crypto/parse-certificates.ts';
 import { parsePublicKey, parsePublicKeys } from '../../../../pkg/base/crypto/parse-keys.ts';
@@ -12,7 +13,12 @@ import { requestSignatureError } from '../../../../pkg/pki/keys.ts';
 import { hostMismatch } from '../../../../pkg/pki/server-checks.ts';
 import { publicKeyInfo } from '../../../../pkg/pki/syntax.ts';
 import { chainError } from '../../../../pkg/pki/verify-peer.ts';
-import type { Answers, KnownDifferences } from '../oracle.ts';
+import type { Answers, KnownDifferences, Program } from '../oracle.ts';
+
+/** The library is part of Go, and Go 1.27 answers differently. Go downloads this version if another is installed. */
+export const programs: readonly Program[] = [
+  { directory: path.dirname(__dirname), args: ['./x509'], env: { GOTOOLCHAIN: 'go1.26.8' } },
+];
 
 const bytesOf = (base64: string): Buffer => Buffer.from(base64, 'base64');
 const base64Of = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
