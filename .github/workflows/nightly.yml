@@ -28,16 +28,16 @@ jobs:
           - { stage: replay-1.34 }
           - { stage: simulation }
           - { stage: costs }
-          - { stage: clients, go: true, micromamba: true }
-          - { stage: examples, go: true }
-          - { stage: fixtures, go: true }
+          - { stage: clients, go: true, micromamba: true, languages: true }
+          - { stage: examples, go: true, languages: true }
+          - { stage: fixtures, go: true, languages: true }
           - { stage: dashboard }
-          - { stage: containers, go: true, micromamba: true }
+          - { stage: containers, go: true, micromamba: true, languages: true }
           - { stage: cri }
           - { stage: upgrade, history: true }
           - { stage: macos }
           - { stage: distributions }
-          - { stage: hosts }
+          - { stage: hosts, micromamba: true }
           - { stage: readme-hosts, micromamba: true }
           - { stage: new-seeds }
           - { stage: new-inputs }
@@ -65,9 +65,23 @@ jobs:
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
+      - if: matrix.languages
+        uses: actions/setup-python@v6
+      - if: matrix.languages
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - if: matrix.languages
+        name: Install Maven
+        env:
+          releases: https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven
+        run: |
+          curl --fail --silent --show-error "$releases/3.10.3/apache-maven-3.10.3-bin.tar.gz" | tar -xz -C /opt
+          echo /opt/apache-maven-3.10.3/bin >> "$GITHUB_PATH"
       - run: make test STAGE=${{ matrix.stage }} STRICT=1
         env:
-          # The newest libraries of Kubernetes need a later Go.
+          # Two oracles need one particular version of Go.
           GOTOOLCHAIN: auto
       - uses: actions/upload-artifact@v6
         if: always()
