@@ -60,5 +60,6 @@ testWith(installed('openssl'))('a client is accepted once it sends the issuer th
   const jane = make('jane', 'extendedKeyUsage=clientAuth', 'middle');
   const verifier = new CertificateVerifier([root]);
   expect(verifier.signed(jane)).toBe(false);
-  expect(verifier.signed(Object.create(jane, { issuerCertificate: { value: middle } }) as X509Certificate)).toBe(true);
+  const withIssuer = Object.defineProperty(new X509Certificate(jane.raw), 'issuerCertificate', { value: middle });
+  expect(verifier.signed(withIssuer)).toBe(true);
 });

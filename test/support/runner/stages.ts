@@ -89,6 +89,8 @@ export const ciStages: readonly Stage[] = [
     name: 'node-20',
     command: [
       node20Program,
+      // fast-check needs these.
+      '--harmony-iterator-helpers',
       jestProgram,
       node20Files.join('|'),
       '--runInBand',
