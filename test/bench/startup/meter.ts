@@ -49,7 +49,9 @@ export class StartupMeter implements Meter {
   }
 
   get #cluster(): string {
-    return path.join(root, readFileSync(path.join(this.#stateDirectory, 'sandbox/cgroup'), 'utf8').trim());
+    // A checkout of release 2.5.0 or older has another name for this directory.
+    const sandbox = existsSync(path.join(this.#stateDirectory, 'sandbox')) ? 'sandbox' : 'lab';
+    return path.join(root, readFileSync(path.join(this.#stateDirectory, sandbox, 'cgroup'), 'utf8').trim());
   }
 
   cpuSeconds(): number {
