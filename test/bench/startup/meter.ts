@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmdirSync } from 'node:fs';
 import path from 'node:path';
 import { parseCgroupMounts } from '../../../pkg/kubelet/cgroups/cgroup-tree.ts';
@@ -34,7 +35,7 @@ export function startedTasks(): number {
  * forwarder are not, so the command runs in a second cgroup.
  */
 export class StartupMeter implements Meter {
-  readonly #own = path.join(root, `coxswain-bench-${process.pid}`);
+  readonly #own = path.join(root, `coxswain-bench-${randomUUID()}`);
   readonly #stateDirectory: string;
   #beforeSeconds = 0;
   constructor(stateDirectory: string) {
