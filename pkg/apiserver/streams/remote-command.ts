@@ -22,6 +22,7 @@ import {
 import { readUpgrade, relayUpgrade, writeErrorResponse, type UpgradeResponse } from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
 import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
+import { SocketSender } from './socket-sender.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
@@ -180,13 +181,11 @@ async function forwardPorts(
   const { socket, head } = response;
   readBeforeWriteErrors(socket);
   const sender = new WebSocketSender(client, socket);
+  const toBackend = new SocketSender(socket, client);
   await new Promise<void>((resolve) => {
-    client.on('message', (message) => {
-      if (socket.writable && !socket.write(messageBuffer(message))) client.pause();
-    });
+    client.on('message', (message) => toBackend.send(messageBuffer(message)));
     client.on('close', () => closeAfterWriting(socket));
     client.on('error', () => undefined);
-    socket.on('drain', () => client.resume());
     socket.on('data', (chunk: Buffer) => sender.send(chunk));
     socket.on('end', () => socket.end());
     socket.on('close', () => {
