@@ -32,5 +32,6 @@ echo "$node_archive"
 deploy/package/build-node-image.sh .coxswain $bundle $out
 archive=$(node deploy/package/pack-archive.mjs $out)
 echo "$archive"
-deploy/package/build-standalone.sh "$archive" "$node_archive" $out || { [ $? = 77 ] && ! $is_release; }
+deploy/package/build-standalone.sh "$archive" "$node_archive" $out .coxswain/cache/rootfs ||
+  { [ $? = 77 ] && ! $is_release; }
 if $is_release; then npx tsx deploy/package/publish-npm.ts $out --check; fi
