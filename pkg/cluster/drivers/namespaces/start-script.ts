@@ -30,6 +30,6 @@ program=${shellQuote(`${bin}/programs/start.cjs`)}
 node=/usr/lib/coxswain/node snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=
 [ -e "$node" ] || node=${shellQuote(process.execPath)}
-exec -a ${name} "$node" \${snapshot:+--snapshot-blob=$snapshot} --max-semi-space-size=${youngMb}${flags} "$program" "$@"
+exec -a ${name} "$node" \${snapshot:+--snapshot-blob=$snapshot} --max-semi-space-size=${youngMb} --heap-growing-percent=60${flags} "$program" "$@"
 `;
 }
