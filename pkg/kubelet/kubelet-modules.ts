@@ -156,6 +156,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
       swap: settings.limitedSwap,
       memoryQos: hasV2 ? memoryQos : undefined,
       resetsProtection: hasV2 && (memoryQos !== undefined || settings.features.atLeast('1.37')),
+      sendSignal: deps.sendSignal,
     },
     clock,
   );

@@ -76,6 +76,7 @@ test.each([
     cpuQuota: true,
     pidsLimit: -1,
     swap: false,
+    sendSignal: () => undefined,
   };
   await new PodCgroups(cgroups, options, new VirtualClock()).start();
   expect(readFileSync(path.join(root, 'memory/kubepods', file), 'utf8')).toBe('0');

@@ -14,6 +14,7 @@ async function startCgroups(options: object = {}) {
     limitMemory: true,
     pidsLimit: 50,
     swap: false,
+    sendSignal: () => undefined,
   };
   const cgroups = new PodCgroups(tree, stub({ ...defaults, ...options }), new VirtualClock());
   await cgroups.start();
@@ -42,4 +43,16 @@ test('the CPU share of the Burstable class follows the requests of its pods', as
   expect(await cgroups.remove('a')).toBe(true);
   expect(await tree.read('/kubepods/burstable')).toMatchObject({ cpuShares: 256 });
   expect(await cgroups.uids()).toEqual(['b']);
+});
+
+test("processes that remain in a pod's cgroup are killed, so that it can be removed", async () => {
+  const sendSignal = jest.fn();
+  const { tree, cgroups } = await startCgroups({ sendSignal });
+  await cgroups.ensure(podWith('a', { requests: { cpu: '500m' } }));
+  const isInUse = (name: string): boolean => name === '/kubepods/burstable/poda' && sendSignal.mock.calls.length === 0;
+  jest.spyOn(tree, 'remove').mockImplementation(async (name) => !isInUse(name));
+  jest.spyOn(tree, 'processes').mockResolvedValue([0, 42]);
+  expect(await cgroups.remove('a')).toBe(false);
+  expect(sendSignal.mock.calls).toEqual([[42, 9]]);
+  expect(await cgroups.remove('a')).toBe(true);
 });

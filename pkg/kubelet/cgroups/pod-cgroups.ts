@@ -1,5 +1,6 @@
 import { qosClass, type QosClass } from '../../api/resources.ts';
 import type { Clock } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { cgroupWork } from '../contracts/instruments.ts';
 import { podUid } from '../contracts/labels.ts';
@@ -18,6 +19,8 @@ import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupUsage } from './cgroup-usage.ts';
 import type { Pressures } from '../host/pressure.ts';
 import type { SwapUsage } from './swap-usage.ts';
+
+const sigkill = 9;
 
 const parents: Readonly<Record<QosClass, string>> = {
   Guaranteed: '/kubepods',
@@ -75,6 +78,7 @@ export class PodCgroups {
   /** Undefined if Memory QoS is not enforced. */
   readonly memoryQos: MemoryQosRules | undefined;
   readonly #resetsProtection: boolean;
+  readonly #sendSignal: (pid: number, signal: number) => void;
   /** The Memory QoS settings that were written, by pod UID. */
   readonly #protections = new Map<string, MemoryProtection>();
   readonly #highBytes = new Map<string, number>();
@@ -92,6 +96,7 @@ export class PodCgroups {
       readonly memoryQos?: MemoryQosRules | undefined;
       /** Whether to remove the memory protection that an earlier kubelet may have set. */
       readonly resetsProtection?: boolean;
+      readonly sendSignal: (pid: number, signal: number) => void;
     },
     clock: Clock,
   ) {
@@ -104,6 +109,7 @@ export class PodCgroups {
     this.#swap = options.swap;
     this.memoryQos = options.memoryQos;
     this.#resetsProtection = options.resetsProtection ?? false;
+    this.#sendSignal = options.sendSignal;
   }
 
   /** Creates the top-level QoS cgroups. `driver` replaces the initial cgroup driver from now on. */
@@ -254,11 +260,23 @@ export class PodCgroups {
     await this.#tree.ensure('/kubepods/burstable', { cpuShares: cpuShares(total) });
   }
 
-  /** Removes the pod's cgroup in every QoS class. Returns false if processes still run in it. */
+  /**
+   * As upstream, this kills what the runtime has left. If the kubelet exits during a container's start, containerd
+   * reports that container as exited, although its first process still waits.
+   */
+  async #destroy(name: string): Promise<boolean> {
+    if (await this.#tree.remove(name)) return true;
+    // A process outside of this PID namespace has the ID 0.
+    const pids = (await this.#tree.processes(name)).filter((pid) => pid > 0);
+    for (const pid of pids) attempt(() => this.#sendSignal(pid, sigkill), 'ESRCH');
+    return false;
+  }
+
+  /** Removes the cgroup of a pod that has ended, in every QoS class. Returns false if processes have yet to exit. */
   async remove(uid: string): Promise<boolean> {
     let gone = true;
     for (const qos of Object.keys(parents) as QosClass[])
-      gone = (await this.#timed('destroy', () => this.#tree.remove(podCgroupName(qos, uid)))) && gone;
+      gone = (await this.#timed('destroy', () => this.#destroy(podCgroupName(qos, uid)))) && gone;
     if (!gone) return false;
     await this.#setBurstable(uid, undefined);
     this.#highBytes.delete(uid);
