@@ -120,7 +120,8 @@ export const ciStages: readonly Stage[] = [
     sharing: 'core',
   }),
   check('fuzz', script('test/robustness/fuzz/main.ts')),
-  check('decisions', script('test/upstream/decisions/main.ts')),
+  // Its time zone data are those of the recordings. Later ones have Morocco's move to UTC in September 2026.
+  check('decisions', [node20Program, '--import', 'tsx', 'test/upstream/decisions/main.ts'], ['node 20']),
   {
     // These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it.
     ...check('vagrantfile', [

@@ -13,16 +13,6 @@ export const knownDifferences: readonly KnownDifference<DifferingPart>[] = [
   ...endpointSliceDifferences,
   ...quantityDifferences,
   {
-    reason: "the recordings' time zone data lack Morocco's move to UTC in September 2026",
-    applies: ({ recording, part, upstream }) => {
-      const text = JSON.stringify(recording);
-      if (!recording.fn.startsWith('cron.') || !text.includes('Africa/Casablanca')) return false;
-      const latestMs = Math.max(...(text.match(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g) ?? []).map(Date.parse));
-      const delayMs = part === 'next look' ? Number(upstream) : 0;
-      return latestMs + delayMs >= Date.parse('2026-09-20T00:00:00Z');
-    },
-  },
-  {
     reason: 'upstream iterates over maps in random order, and stops as soon as the result is known',
     applies: inPart('cel.rule', 'cost', (upstream, ours, recording) => {
       const { rule, self } = recording.in as { readonly rule: string; readonly self: { readonly m?: object } };
