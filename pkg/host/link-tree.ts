@@ -22,7 +22,8 @@ export async function linkTree(from: string, to: string, includes = (_name: stri
   await setImmediate();
   mkdirSync(to);
   for (const entry of readdirSync(from, { withFileTypes: true }).filter(({ name }) => includes(name))) {
-    const [source, target] = [`${from}/${entry.name}`, `${to}/${entry.name}`];
+    const source = `${from}/${entry.name}`;
+    const target = `${to}/${entry.name}`;
     if (entry.isDirectory()) await linkTree(source, target);
     else if (!tryLink(source, target))
       await (entry.isSymbolicLink() ? symlink(await readlink(source), target) : copyFile(source, target));

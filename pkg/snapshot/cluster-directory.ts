@@ -10,7 +10,7 @@ import { damaged } from './saved-file-error.ts';
 
 /**
  * The manifest is the first member of the archive, but is known only after the disks have been written. So the file
- * `disks` starts with this much room for it, and can then become the archive without being copied.
+ * `disks` starts with this much free space for it, and can then become the archive without being copied.
  */
 export const manifestRoomBytes = 32 * 1024;
 

@@ -1,14 +1,10 @@
 import type { Duplex } from 'node:stream';
+import type { Source } from './web-socket-sender.ts';
 
 /** The limit of data that the backend has not received. Above it, the client is paused. */
 const bufferedBytesMax = 1024 * 1024;
 /** What a queued message costs besides its data, so that tiny messages reach the limit too. */
 const messageCostBytes = 1024;
-
-interface Source {
-  pause(): unknown;
-  resume(): unknown;
-}
 
 /**
  * Sends a client's messages to a backend, at the backend's pace. kubectl sends many small messages, and a write and a

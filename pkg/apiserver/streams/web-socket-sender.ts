@@ -3,7 +3,7 @@ import type { WebSocket } from 'ws';
 /** The limit of data that the client has not received. Above it, the source is paused. */
 const bufferedBytesMax = 1024 * 1024;
 
-interface Source {
+export interface Source {
   pause(): unknown;
   resume(): unknown;
 }

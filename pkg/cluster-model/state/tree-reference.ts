@@ -7,7 +7,7 @@
  *
  * A reference is a hard link to that symbolic link, so the file system counts the references.
  */
-import { lstatSync, readlinkSync } from 'node:fs';
+import { type BigIntStats, lstatSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { listFormat } from './formats.ts';
@@ -22,6 +22,7 @@ export const entryLink = new StoredPath('link');
 export const treeStoreOnNode = '/run/shared-trees';
 
 const linkTarget = (file: string): string | undefined => attempt(() => readlinkSync(file));
+const statsOf = (file: string): BigIntStats | undefined => attempt(() => lstatSync(file, { bigint: true }));
 
 /** Returns the entry that a file of a cache refers to, whether or not it still exists. */
 export function referencedEntry(file: string): string | undefined {
@@ -37,8 +38,8 @@ export function referencedLayerId(file: string): string | undefined {
 /** Whether a reference keeps an entry that is not known to be damaged. A copy of a reference does not keep it. */
 export function isLiveReference(file: string, entry = referencedEntry(file)): boolean {
   if (entry === undefined) return false;
-  const [reference, link, contents] = [file, entryLink.pathIn(entry), contentsFile.pathIn(entry)].map((name) =>
-    attempt(() => lstatSync(name, { bigint: true })),
-  );
-  return reference !== undefined && reference.dev === link?.dev && reference.ino === link.ino && contents !== undefined;
+  const reference = statsOf(file);
+  const link = statsOf(entryLink.pathIn(entry));
+  const isSameFile = reference !== undefined && reference.dev === link?.dev && reference.ino === link.ino;
+  return isSameFile && statsOf(contentsFile.pathIn(entry)) !== undefined;
 }

@@ -10,6 +10,7 @@ import { podUid } from '../contracts/labels.ts';
 import { amountsOfContainer, type PodAmounts, podAmountsOf } from '../pod/allocated-resources.ts';
 import { isOwnPod } from '../pod/own-pods.ts';
 import { memoryBytes } from '../pod/resources.ts';
+import { sigkill } from './pod-cgroups.ts';
 import { type ContainerProcesses, containerProcesses, type ProcessPaths } from './process-groups.ts';
 import { proportionalBytes, residentBytes } from './process-memory.ts';
 
@@ -23,7 +24,6 @@ const ownPodsIntervalMs = 10_000;
 const confirmationMs = 10;
 /** A process can enter a container without a new PID. */
 const listingMsMax = 1000;
-const sigkill = 9;
 
 export interface MemoryLimiterDeps {
   readonly clock: Clock;

@@ -20,7 +20,7 @@ import type { CgroupUsage } from './cgroup-usage.ts';
 import type { Pressures } from '../host/pressure.ts';
 import type { SwapUsage } from './swap-usage.ts';
 
-const sigkill = 9;
+export const sigkill = 9;
 
 const parents: Readonly<Record<QosClass, string>> = {
   Guaranteed: '/kubepods',
