@@ -34,9 +34,10 @@ export async function measureCopies(rig: Rig): Promise<void> {
     await run([...kubectl, 'cp', 'client:/tools/copies/small', `copies/small-${tag}`]);
     assert((await readdir(`copies/small-${tag}`)).length === files, 'all files arrive');
   });
-  await rig.withBothKubectls('copy/stdin', `exec with ${megabytes} MB of input`, (kubectl) =>
-    run([...kubectl, 'exec', '-i', 'client', '--', 'dd', 'of=/dev/null', 'bs=64k'], { inputFile: large }),
-  );
+  await rig.withBothKubectls('copy/stdin', `exec with ${megabytes} MB of input`, async (kubectl) => {
+    const bytes = await run([...kubectl, 'exec', '-i', 'client', '--', 'wc', '-c'], { inputFile: large });
+    assert(Number(bytes) === megabytes * 2 ** 20, 'the whole input arrives');
+  });
   await rig.withBothKubectls('copy/stdout', `exec with ${megabytes} MB of output`, (kubectl) =>
     run([...kubectl, 'exec', 'client', '--', 'cat', `/tools/${large}`], { outputFile: '/dev/null' }),
   );
