@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { SystemClock } from './clock.ts';
 import { attempt, errorCode } from './errors.ts';
+import { PacedWriter } from './paced-writer.ts';
 
 /** How long a peer has to read the last data of a broken connection. A reset discards whatever is still unsent. */
 const lingerMs = 1_000;
@@ -13,7 +14,7 @@ const clock = new SystemClock();
  * Copies data between two connections, and resolves when both have closed.
  *
  * - Each side is read only as fast as the other accepts the data.
- * - Data is sent on as soon as it arrives.
+ * - Data is sent on in the turn of the event loop in which it arrives.
  * - Each direction ends separately, after all its data.
  * - If one side breaks, the other gets the data that has arrived, and is then aborted.
  */
@@ -109,10 +110,13 @@ export function closeAfterReading(stream: Duplex): void {
 }
 
 async function copy(from: Duplex, to: Duplex): Promise<void> {
-  from.pipe(to, { end: false });
+  const writer = new PacedWriter(to, from);
+  const forward = (chunk: Buffer): void => writer.write(chunk);
+  from.on('data', forward).resume();
   if (from.readableEnded) to.end();
   else onNormalEnd(from, () => to.end());
   await closed(from);
+  from.off('data', forward);
   passOnClose(from, to);
 }
 
@@ -126,9 +130,8 @@ function closed(connection: Duplex): Promise<void> {
 function passOnClose(from: Duplex, to: Duplex): void {
   if (to.destroyed) return;
   if (to.writableEnded && to.readableEnded) return;
-  from.unpipe(to);
   // Further input is discarded, because a peer that is blocked in a write may never read.
-  to.unpipe(from).resume();
+  to.resume();
   for (let chunk: unknown = from.read(); chunk !== null && to.writable; chunk = from.read()) {
     to.write(chunk);
   }

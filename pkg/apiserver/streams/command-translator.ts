@@ -13,7 +13,7 @@ import {
 } from '../../transport/streaming/remote-streams.ts';
 import type { Upgraded } from '../contracts/outgoing.ts';
 import type { ExecOptions } from './pod-location.ts';
-import { WebSocketSender } from './web-socket-sender.ts';
+import { WebSocketSender, type WebSocketClient } from './web-socket-sender.ts';
 
 /** The close code of a WebSocket that ended without a close frame. */
 const abnormalClosure = 1006;
@@ -37,11 +37,12 @@ export class CommandTranslator {
   #hasEnded = false;
   #graceTimer: Timer | undefined;
 
-  constructor(client: WebSocket, backend: Upgraded, streams: ExecOptions, clock: Clock) {
+  constructor(connection: WebSocketClient, backend: Upgraded, streams: ExecOptions, clock: Clock) {
+    const client = connection.webSocket;
     this.#client = client;
     this.closed = new Promise((resolve) => backend.socket.once('close', () => resolve()));
     this.#spdy = new SpdyClient(backend.socket, backend.head, () => this.#end());
-    this.#sender = new WebSocketSender(client, this.#spdy);
+    this.#sender = new WebSocketSender(connection, this.#spdy);
     this.#openOutput('error');
     if (streams.stdin) this.#openInput('stdin');
     if (streams.stdout) this.#openOutput('stdout');

@@ -22,7 +22,7 @@ import {
 import { readUpgrade, relayUpgrade, writeErrorResponse, type UpgradeResponse } from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
 import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
-import { SocketSender } from './socket-sender.ts';
+import { PacedWriter } from '../../base/paced-writer.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
@@ -104,8 +104,8 @@ async function runCommand(
     reportStartFailure(client, options, reason);
     return;
   }
-  const client = await acceptClient(incoming, upgrade, halfCloseProtocol, response);
-  await new CommandTranslator(client, response, options, clock).closed;
+  const webSocket = await acceptClient(incoming, upgrade, halfCloseProtocol, response);
+  await new CommandTranslator({ webSocket, socket: upgrade.socket }, response, options, clock).closed;
 }
 
 /** Completes the client's handshake. If either side has failed meanwhile, this closes the other and throws. */
@@ -180,10 +180,10 @@ async function forwardPorts(
   const client = await acceptClient(incoming, upgrade, `${tunnelPrefix}portforward.k8s.io`, response);
   const { socket, head } = response;
   readBeforeWriteErrors(socket);
-  const sender = new WebSocketSender(client, socket);
-  const toBackend = new SocketSender(socket, client);
+  const sender = new WebSocketSender({ webSocket: client, socket: upgrade.socket }, socket);
+  const toBackend = new PacedWriter(socket, client);
   await new Promise<void>((resolve) => {
-    client.on('message', (message) => toBackend.send(messageBuffer(message)));
+    client.on('message', (message) => toBackend.write(messageBuffer(message)));
     client.on('close', () => closeAfterWriting(socket));
     client.on('error', () => undefined);
     socket.on('data', (chunk: Buffer) => sender.send(chunk));

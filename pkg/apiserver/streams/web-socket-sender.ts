@@ -1,47 +1,30 @@
+import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { PacedWriter, type Source } from '../../base/paced-writer.ts';
 
-/** The limit of data that the client has not received. Above it, the source is paused. */
-const bufferedBytesMax = 1024 * 1024;
-
-export interface Source {
-  pause(): unknown;
-  resume(): unknown;
+/** A WebSocket, and the connection that carries it. */
+export interface WebSocketClient {
+  readonly webSocket: WebSocket;
+  readonly socket: Duplex;
 }
 
 /** Sends the data of a source to a WebSocket client, at the client's pace. */
 export class WebSocketSender {
-  readonly #client: WebSocket;
-  readonly #source: Source;
-  #unsentBytes = 0;
-  #unsentMessages = 0;
-  #isEnding = false;
-  constructor(client: WebSocket, source: Source) {
-    this.#client = client;
-    this.#source = source;
+  readonly #webSocket: WebSocket;
+  readonly #writer: PacedWriter;
+  constructor({ webSocket, socket }: WebSocketClient, source: Source) {
+    this.#webSocket = webSocket;
+    this.#writer = new PacedWriter(socket, source, (message, done) => webSocket.send(message, done));
   }
 
   send(message: Buffer): void {
-    this.#unsentBytes += message.length;
-    this.#unsentMessages++;
-    // The callback also runs if the client has left.
-    this.#client.send(message, () => {
-      this.#unsentBytes -= message.length;
-      this.#unsentMessages--;
-      if (this.#unsentBytes < bufferedBytesMax) this.#source.resume();
-      this.#closeIfSent();
-    });
-    if (this.#unsentBytes >= bufferedBytesMax) this.#source.pause();
+    this.#writer.write(message);
   }
 
   /** Closes the WebSocket after the last message. Closing it earlier would leave a slow client only 30 s to read. */
   end(): void {
-    this.#isEnding = true;
     // The client may be blocked in sending input that now has no reader.
-    this.#client.removeAllListeners('message').resume();
-    this.#closeIfSent();
-  }
-
-  #closeIfSent(): void {
-    if (this.#isEnding && this.#unsentMessages === 0) this.#client.close(1000);
+    this.#webSocket.removeAllListeners('message').resume();
+    this.#writer.whenSent(() => this.#webSocket.close(1000));
   }
 }

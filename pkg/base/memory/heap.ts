@@ -1,15 +1,13 @@
 import type * as inspector from 'node:inspector';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { type Clock, sleep } from '../clock.ts';
 import { relaxed } from '../coalescing-clock.ts';
+import { garbageCollector } from './garbage-collector.ts';
 
 /** Runs a full garbage collection, a pause of some tens of milliseconds. */
 export function collectGarbage(): void {
-  setFlagsFromString('--expose-gc');
-  (runInNewContext('gc') as () => void)();
-  setFlagsFromString('--no-expose-gc');
+  garbageCollector()();
 }
 
 /** `shrinkHeap` collects several times and moves objects, which would pause a larger heap for too long. */

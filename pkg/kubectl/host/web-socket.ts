@@ -3,6 +3,7 @@ import type { Agent, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { attempt, errorMessage } from '../../base/errors.ts';
+import { countStreamedBytes } from '../../base/memory/streamed-bytes.ts';
 import { untilAborted } from '../../base/signals.ts';
 import { connectionError } from '../../client/client-error.ts';
 import { verifyingAgent } from '../../pki/verify-peer.ts';
@@ -44,7 +45,11 @@ async function* messagesOf(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   try {
-    for await (const event of events) yield (event as readonly [Buffer])[0];
+    for await (const event of events) {
+      const [message] = event as readonly [Buffer];
+      countStreamedBytes(message.length);
+      yield message;
+    }
   } catch (cause) {
     signal.throwIfAborted();
     throw new ConnectionLost(`next reader: ${errorMessage(cause)}`, { cause });
@@ -93,6 +98,7 @@ export async function openWebSocket(
     messages: messagesOf(events, closeCode, signal),
     send: (message) =>
       new Promise((resolve) => {
+        countStreamedBytes(message.length);
         socket.send(message, () => resolve());
       }),
     close: () => socket.terminate(),

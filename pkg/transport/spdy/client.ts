@@ -1,4 +1,5 @@
 import type { Duplex, Writable } from 'node:stream';
+import { countStreamedBytes } from '../../base/memory/streamed-bytes.ts';
 import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
 import {
   encodeData,
@@ -106,6 +107,7 @@ export class SpdyClient {
 
   /** Writes received data to its target. While any target is full, the whole connection waits. */
   deliver(payload: Buffer, target: Writable): void {
+    countStreamedBytes(payload.length);
     if (!target.writable) return;
     if (target.write(payload) || this.#fullTargets.has(target)) return;
     this.#fullTargets.add(target);
@@ -121,6 +123,7 @@ export class SpdyClient {
 
   /** Discards the frame if the connection is closing. A failed write would lose the data that is still to be read. */
   #send(frame: Buffer): boolean {
+    countStreamedBytes(frame.length);
     return !this.#socket.writable || this.#socket.write(frame);
   }
 

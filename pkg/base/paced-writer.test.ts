@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { SocketSender } from './socket-sender.ts';
+import { PacedWriter } from './paced-writer.ts';
 
 /** The backend accepts a batch of writes only when the test says so. */
 function connect() {
@@ -10,12 +10,12 @@ function connect() {
     writev: (chunks, accept) => batches.push({ text: chunks.map(({ chunk }) => String(chunk)).join(''), accept }),
   });
   const source = { isPaused: false, pause: () => (source.isPaused = true), resume: () => (source.isPaused = false) };
-  return { batches, source, sender: new SocketSender(backend, source) };
+  return { batches, source, writer: new PacedWriter(backend, source) };
 }
 
 test('the messages of one turn are written together, in order', async () => {
-  const { batches, source, sender } = connect();
-  for (const text of ['header', 'data']) sender.send(Buffer.from(text));
+  const { batches, source, writer } = connect();
+  for (const text of ['header', 'data']) writer.write(Buffer.from(text));
   await nextTurn();
   expect(batches.map(({ text }) => text)).toEqual(['headerdata']);
   expect(source.isPaused).toBe(false);
@@ -25,11 +25,23 @@ test.each([
   [1, 2000],
   [600_000, 2],
 ])('messages of %d bytes pause the client until the backend has read them', async (bytes, count) => {
-  const { batches, source, sender } = connect();
-  for (let sent = 0; sent < count; sent++) sender.send(Buffer.alloc(bytes));
+  const { batches, source, writer } = connect();
+  for (let sent = 0; sent < count; sent++) writer.write(Buffer.alloc(bytes));
   await nextTurn();
   expect(source.isPaused).toBe(true);
   batches[0]?.accept();
   await nextTurn();
   expect(source.isPaused).toBe(false);
+});
+
+test('a listener for the end waits until the last chunk has been accepted', async () => {
+  const { batches, writer } = connect();
+  const listener = jest.fn();
+  for (const text of ['header', 'data']) writer.write(Buffer.from(text));
+  writer.whenSent(listener);
+  await nextTurn();
+  expect(listener).not.toHaveBeenCalled();
+  batches[0]?.accept();
+  await nextTurn();
+  expect(listener).toHaveBeenCalledTimes(1);
 });

@@ -1,0 +1,15 @@
+import { collectGarbage } from './heap.ts';
+import { countStreamedBytes } from './streamed-bytes.ts';
+
+const megabyte = 2 ** 20;
+
+test('the buffers of a long stream do not pile up', () => {
+  collectGarbage();
+  const initialBytes = process.memoryUsage().arrayBuffers;
+  let mostBytes = 0;
+  for (let count = 0; count < 200; count++) {
+    countStreamedBytes(Buffer.allocUnsafeSlow(megabyte).length);
+    mostBytes = Math.max(mostBytes, process.memoryUsage().arrayBuffers);
+  }
+  expect(mostBytes - initialBytes).toBeLessThan(16 * megabyte);
+});
