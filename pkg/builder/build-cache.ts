@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../base/errors.ts';
-import { listDirectory, readValue } from '../host/proc.ts';
+import { currentBootId, listDirectory } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
 import { abandonedWorkDirectories, newWorkDirectory, removeWorkDirectory } from '../images/changes/work-directory.ts';
 import { withClusterLock } from '../cluster-model/state/cluster-lock.ts';
@@ -64,8 +64,6 @@ export const cacheParts = {
 export function contextCopyName({ directory }: DirectoryContext): string {
   return `${cacheParts.contexts}/${createHash('sha256').update(directory).digest('hex').slice(0, 16)}`;
 }
-
-export const currentBootId = (): string => readValue('/proc/sys/kernel/random/boot_id');
 
 /** What a cluster keeps between builds. The results of steps are in the user's stores. */
 export class BuildCache {

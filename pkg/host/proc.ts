@@ -6,6 +6,10 @@ export function readValue(file: string): string {
   return attempt(() => readFileSync(file, 'utf8').trim()) ?? '';
 }
 
+export function currentBootId(): string {
+  return readValue('/proc/sys/kernel/random/boot_id');
+}
+
 /** Lists a directory, or returns nothing if it cannot be read. */
 export function listDirectory(directory: string): readonly string[] {
   return attempt(() => readdirSync(directory)) ?? [];

@@ -8,14 +8,12 @@ import { cacheFiles } from '../cluster-model/state/layout.ts';
 import { hasText } from '../cluster-model/state/stored-file.ts';
 import { isIntact, recordContents } from '../cluster-model/state/tree-contents.ts';
 import { contentsFile, entryLink } from '../cluster-model/state/tree-reference.ts';
-import { listDirectory, readValue } from './proc.ts';
+import { currentBootId, listDirectory } from './proc.ts';
 import { removePath } from './removal.ts';
 
 /** Has the ID of the boot in which the store was last verified. */
 const verifiedName = '.verified';
 const verifiedMsMax = 24 * 3_600_000;
-
-const bootId = (): string => readValue('/proc/sys/kernel/random/boot_id');
 
 function entriesOf(store: string): readonly string[] {
   return listDirectory(store).flatMap((id) => (id === verifiedName ? [] : path.join(store, id)));
@@ -60,14 +58,14 @@ export async function verifyTrees(store: string): Promise<void> {
     const isDamaged = linkCount(entry) > 0 && !(await isIntact(entry));
     if (isDamaged) await rm(contentsFile.pathIn(entry), { force: true }).catch(ignore);
   }
-  await writeFile(path.join(store, verifiedName), bootId()).catch(ignore);
+  await writeFile(path.join(store, verifiedName), currentBootId()).catch(ignore);
 }
 
 /** A power cut empties new files, and a cleaner removes old ones. So this verifies once per boot, and once a day. */
 export async function verifyTreesIfDue(store: string): Promise<void> {
   const stamp = path.join(store, verifiedName);
   const ageMs = Date.now() - (attempt(() => statSync(stamp))?.mtimeMs ?? 0);
-  if (Math.abs(ageMs) > verifiedMsMax || !hasText(stamp, bootId())) await verifyTrees(store);
+  if (Math.abs(ageMs) > verifiedMsMax || !hasText(stamp, currentBootId())) await verifyTrees(store);
 }
 
 /** Removes the entries without a reference, and returns their number. The caller holds the lock of the user's cache. */

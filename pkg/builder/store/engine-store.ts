@@ -8,7 +8,7 @@ import { removePath } from '../../host/removal.ts';
 import { contentStore } from '../../images/store/cluster-images.ts';
 import { textFormat } from '../../cluster-model/state/formats.ts';
 import { StoredFile } from '../../cluster-model/state/stored-file.ts';
-import { currentBootId } from '../build-cache.ts';
+import { currentBootId } from '../../host/proc.ts';
 
 /** `identity` has the inode and the change time of `origin`, which no copy of the store can keep. */
 const originFile = 'origin';
