@@ -173,7 +173,8 @@ export class Listener implements Runnable {
   #create(): Server {
     const { tlsAtFirstClient = false, http1Only } = this.#options;
     const server = createServer({
-      ...(tlsAtFirstClient ? {} : this.#secureOptions(this.#options)),
+      // Without `ca`, Node.js would parse its own 140 root certificates.
+      ...(tlsAtFirstClient ? { ca: [] } : this.#secureOptions(this.#options)),
       requestCert: true,
       rejectUnauthorized: false,
       SNICallback: (name, done) => {
