@@ -1,10 +1,10 @@
 /** Converts between a saved cluster and a directory with its `manifest.json`, `images` and `disks`. */
 import { createReadStream } from 'node:fs';
-import { cp, type FileHandle, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { cp, type FileHandle, mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { paddedSize, paxHeader, tarBlockBytes, tarHeader, tarPadding } from '../base/archive/tar-header.ts';
 import { errorCode } from '../base/errors.ts';
-import { replaceFile, syncDirectory } from '../base/files/replace-file.ts';
+import { syncDirectory } from '../base/files/replace-file.ts';
 import { bufferMember, listArchive, memberStream, writeArchive, type NewMember } from './archive.ts';
 import { damaged } from './saved-file-error.ts';
 
@@ -100,7 +100,7 @@ export function partialName(file: string): string {
   return path.join(path.dirname(file), `.${path.basename(file)}.partial`);
 }
 
-/** The manifest comes last, because it marks the directory as complete. */
+/** The manifest comes last, because it marks the directory as complete. The caller syncs the files. */
 export async function extractClusterFile(file: string, folder: string): Promise<void> {
   for (const member of (await listArchive(file)).toReversed()) {
     const { name } = member;
@@ -109,14 +109,11 @@ export async function extractClusterFile(file: string, folder: string): Promise<
     if (!['manifest.json', 'disks'].includes(name) && !name.startsWith('images/')) continue;
     const target = path.join(folder, name);
     await mkdir(name.endsWith('/') ? target : path.dirname(target), { recursive: true });
-    if (!name.endsWith('/'))
-      await replaceFile(target, async (handle) => {
-        for await (const chunk of memberStream(file, member)) await handle.writeFile(chunk as Buffer);
-      });
+    if (!name.endsWith('/')) await writeFile(target, memberStream(file, member));
   }
 }
 
-/** Like `extractClusterFile`, but it takes the parts from another directory. The caller syncs them. */
+/** Like `extractClusterFile`, but it takes the parts from another directory. */
 export async function moveClusterDirectory(source: string, folder: string): Promise<void> {
   for (const name of ['disks', 'images', 'manifest.json']) {
     const from = path.join(source, name);

@@ -9,6 +9,7 @@ import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { TarError } from '../../base/archive/tar-header.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
+import { finishAll } from '../../host/in-parallel.ts';
 import { makePrivate } from '../../host/private-state.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
@@ -113,10 +114,7 @@ export async function openCopy(
   hostPort: number,
   progress: Progress,
 ): Promise<void> {
-  const provide = async (saved: string): Promise<void> => {
-    await moveClusterDirectory(folder, saved);
-    await toolboxFor(saved).sync(saved);
-  };
+  const provide = (saved: string): Promise<void> => moveClusterDirectory(folder, saved);
   await openSnapshot({ name: folder, manifest, provide }, stateDirectory, hostPort, progress);
 }
 
@@ -199,7 +197,7 @@ async function unpack({ name, manifest, provide, migrate }: Snapshot, root: stri
   try {
     await mkdir(saved, { mode: 0o700 });
     await provide(saved);
-    await unpackDisks(root, manifest, name, migrate);
+    await finishAll([unpackDisks(root, manifest, name, migrate), toolboxFor(root).sync(saved)]);
     await adoptSavedImages(imagePlaces(path.dirname(root)));
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
