@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { onAbort } from '../base/signals.ts';
 import { exitCodeOf } from '../host/run-command.ts';
-import { Toolbox } from '../host/toolbox.ts';
+import { pathInToolbox, Toolbox } from '../host/toolbox.ts';
 import { sourcePolicy } from './base-images.ts';
 import { BuildCache, cacheParts, type ImageDigests } from './build-cache.ts';
 import type { BuildRequest } from './build-request.ts';
@@ -13,7 +13,7 @@ import { clientLoader } from './client-loader.ts';
 import { dockerClients } from './install-buildkit.ts';
 import { loginSocket } from './registry-logins.ts';
 import { builderSockets } from './socket-paths.ts';
-import { pathInToolbox, sendFiles, type BuilderFiles } from './toolbox-files.ts';
+import { sendFiles, type BuilderFiles } from './toolbox-files.ts';
 
 export interface BuildxRun {
   readonly stateDirectory: string;

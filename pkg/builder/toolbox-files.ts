@@ -1,14 +1,8 @@
-import { realpathSync } from 'node:fs';
 import { pipeline, type Writable } from 'node:stream';
 import { tarStream, type TarEntry } from '../images/oci/tar-stream.ts';
 
 /** The content of files, by their absolute paths. Those in a directory `bin` are executable. */
 export type BuilderFiles = Readonly<Record<string, string | Buffer>>;
-
-/** Returns the path under which a command of the toolbox sees a file of the host. */
-export function pathInToolbox(file: string): string {
-  return `/.host${realpathSync(file)}`;
-}
 
 /** Writes files as a tar archive. If the reader fails before the end, its own output says why. */
 export function sendFiles(files: BuilderFiles, reader: Writable): void {

@@ -20,7 +20,7 @@ export async function linkTree(from: string, to: string, includes = (_name: stri
   // An overlay leaves an empty work directory that only root can read, and creates it again when it is missing.
   if ((mode & 0o777) === 0) return;
   await setImmediate();
-  mkdirSync(to);
+  mkdirSync(to, { recursive: true });
   for (const entry of readdirSync(from, { withFileTypes: true }).filter(({ name }) => includes(name))) {
     const source = `${from}/${entry.name}`;
     const target = `${to}/${entry.name}`;

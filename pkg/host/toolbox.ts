@@ -30,6 +30,14 @@ function namespaceFlags(pid: number, kinds: readonly NamespaceKind[]): readonly 
 }
 
 /**
+ * Returns the path under which a command of the toolbox sees any file of the host. Only such paths can be linked to
+ * each other, because every other top-level directory of the toolbox is a mount of its own.
+ */
+export function pathInToolbox(file: string): string {
+  return `/.host${realpathSync(file)}`;
+}
+
+/**
  * Runs the tools of the nodes' root filesystem on the host, which therefore needs none of its own. Without a root
  * filesystem, as before the first build, it runs the host's tools.
  */
@@ -95,7 +103,7 @@ export class Toolbox {
    */
   mountsBelowRun(...others: readonly string[]): readonly (readonly [source: string, target: string])[] {
     const directories = coveredPaths('/run', [...clusterDirectories(this.#stateDirectory), ...others]);
-    return directories.map((directory) => [`/.host${realpathSync(directory)}`, directory]);
+    return directories.map((directory) => [pathInToolbox(directory), directory]);
   }
 
   /** `prefix` is a command of the host that starts the toolbox. */

@@ -13,7 +13,7 @@ import { clusterBlobStores, imagePlaces } from '../../images/store/cluster-image
 import { BuildCache } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { EngineStore } from '../store/engine-store.ts';
-import { pathInToolbox } from '../toolbox-files.ts';
+import { pathInToolbox } from '../../host/toolbox.ts';
 
 export interface ImageForEngine extends StoredImage {
   readonly isPulled?: boolean;

@@ -9,11 +9,11 @@ import { canConnect } from '../../base/http/can-connect.ts';
 import { responseTo } from '../../base/http/client-response.ts';
 import { atimeOptions } from '../../host/atime-options.ts';
 import { poll } from '../../host/poll.ts';
-import { Toolbox } from '../../host/toolbox.ts';
+import { pathInToolbox, Toolbox } from '../../host/toolbox.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import { builderSockets } from '../socket-paths.ts';
 import type { EngineStore } from '../store/engine-store.ts';
-import { pathInToolbox, sendFiles, type BuilderFiles } from '../toolbox-files.ts';
+import { sendFiles, type BuilderFiles } from '../toolbox-files.ts';
 
 export interface EngineLaunch {
   readonly stateDirectory: string;

@@ -61,6 +61,20 @@ describeWith(namespacesDriver)('clusters that share a build', () => {
     await shell('cx start dev --workers=0; cx delete other');
   });
 
+  test('a state directory below another top-level directory than the cache gets a node image', async () => {
+    const output = await shell(`elsewhere=$(mktemp -d /tmp/elsewhere.XXXXXX); trap 'rm -rf $elsewhere' EXIT
+      cx node-image --state-dir=$elsewhere`);
+    expect(output).toContain('for "docker load"');
+  }, 600_000);
+
+  test('a fork below another top-level directory of the same disk refers to the build', async () => {
+    const output = await shell(`elsewhere=$(mktemp -d /tmp/elsewhere.XXXXXX); trap 'rm -rf $elsewhere' EXIT
+      cx fork dev $elsewhere > /dev/null
+      if ln app.tar $elsewhere/probe 2> /dev/null; then find $elsewhere -name libc.so.6 2> /dev/null || true; fi
+      cx delete --state-dir=$elsewhere > /dev/null`);
+    expect(output).toBe('');
+  });
+
   test('a start that fails on a damaged build repairs it', async () => {
     await shell('rm cache/coxswain/trees/rootfs-*/rootfs-*/usr/bin/tini-static');
     expect(await shell('cx create other --quick')).toContain("the nodes' software in the cache is damaged");

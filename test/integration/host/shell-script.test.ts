@@ -1,6 +1,7 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { linkTree } from '../../../pkg/host/link-tree.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { scriptCommand } from '../../../pkg/host/shell-script.ts';
 import { syncTreesCommand } from '../../../pkg/host/sync-trees.ts';
@@ -37,7 +38,7 @@ test.each([
   ['separate-hard-links.sh', 1],
 ] as const)('after %s, a file with two names in a linked tree has the link count %d', async (script, linkCount) => {
   linkSync(at('source/file'), at('source/alias'));
-  await run('link-tree.sh', [at('source'), at('new/tree')]);
+  await linkTree(at('source'), at('new/tree'));
   expect(statSync(at('new/tree/file')).nlink).toBe(4);
   await run(script, [at('new/tree')]);
   expect(statSync(at('new/tree/file')).nlink).toBe(linkCount);

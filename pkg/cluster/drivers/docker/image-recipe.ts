@@ -6,8 +6,10 @@ import { existsSync } from 'node:fs';
 import { mkdir, realpath } from 'node:fs/promises';
 import path from 'node:path';
 import { must } from '../../../base/assert.ts';
+import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { containerdConfig } from '../../../cluster-model/config/containerd-config.ts';
 import { imagePackagesDirectory, imageScriptsDirectory } from '../../../cluster-model/config/node-image-paths.ts';
+import { linkTree } from '../../../host/link-tree.ts';
 import { removePath } from '../../../host/removal.ts';
 import { currentRootfs } from '../../../host/rootfs.ts';
 import { toolboxFor } from '../../../host/toolbox.ts';
@@ -78,8 +80,11 @@ async function writeImage(build: ImageBuild, work: string): Promise<OciLayout> {
   const run = (...command: string[]): Promise<string> =>
     toolboxFor(cache).mustRun(command, { fix: 'check that the disk has 2 GB free' });
   await mkdir(work, { recursive: true });
-  for (const [target, source] of Object.entries(sources))
-    await run(...scriptCommand('link-tree.sh', [source, path.join(root, target)]));
+  for (const [name, source] of Object.entries(sources)) {
+    const target = path.join(root, name);
+    makeReadableDirectory(target);
+    await linkTree(source, target);
+  }
   // Pods on a node that is a container mount these layers, and would see the links.
   const unpackedLayers = snapshotDirectories(path.join(root, nodePackage, 'containerd')).map((each) => `${each}/fs`);
   const workloadLayers = unpackedLayers.filter((files) => !isComponentLayer(files));

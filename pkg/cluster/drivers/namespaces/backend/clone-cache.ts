@@ -3,7 +3,7 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { removePath } from '../../../../host/removal.ts';
 import { buildEntries } from '../../../../host/rootfs.ts';
-import { toolboxFor } from '../../../../host/toolbox.ts';
+import { pathInToolbox, toolboxFor } from '../../../../host/toolbox.ts';
 import { cacheOf, referenceOnlyNames } from '../../../../cluster-model/state/layout.ts';
 import { referencedEntry } from '../../../../cluster-model/state/tree-reference.ts';
 
@@ -14,7 +14,9 @@ import { referencedEntry } from '../../../../cluster-model/state/tree-reference.
 export async function cloneCache(stateDirectory: string, target: string): Promise<void> {
   const toolbox = toolboxFor(stateDirectory);
   const source = cacheOf(stateDirectory);
-  const entries = (await buildEntries(source, 'all')).map((name) => path.join(source, name)).sort();
+  const names = (await buildEntries(source, 'all')).toSorted();
+  const entriesIn = (directory: string): readonly string[] => names.map((name) => path.join(directory, name));
+  const linkablePath = (directory: string): string => (toolbox.hasTools ? pathInToolbox(directory) : directory);
   const fresh = `${target}.new-${process.pid}`;
   const startOver = async (): Promise<void> => {
     await removePath(fresh);
@@ -22,10 +24,11 @@ export async function cloneCache(stateDirectory: string, target: string): Promis
   };
 
   await startOver();
-  if ((await toolbox.run(['cp', '-al', '-t', fresh, ...entries])).code !== 0) {
+  const linking = await toolbox.run(['cp', '-al', '-t', linkablePath(fresh), ...entriesIn(linkablePath(source))]);
+  if (linking.code !== 0) {
     await startOver();
     // A reference from another file system would not keep its tree.
-    const trees = entries
+    const trees = entriesIn(source)
       .filter((entry) => !referenceOnlyNames.test(path.basename(entry)))
       .map((entry) => (referencedEntry(entry) === undefined ? entry : realpathSync(entry)));
     await toolbox.mustRun(['cp', '-a', '-t', fresh, ...trees]);
