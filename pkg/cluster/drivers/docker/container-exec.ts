@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Container, Exec } from 'dockerode';
 import { failOnBrokenPipe } from '../../../base/broken-pipe.ts';
 import { drained } from '../../../base/drained.ts';
+import { countStreamedBytes } from '../../../base/memory/streamed-bytes.ts';
 import { sendAtOnce } from '../../../base/splice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
@@ -12,11 +13,14 @@ import type { CommandOptions, CommandResult } from '../../../cluster-model/contr
 const pollMs = 20;
 /** A command that still runs this long after its output has ended has lost its connection. */
 const exitMsMax = 30_000;
+/** About how many buffers dockerode fills with each byte that it splits. */
+const demuxCopies = 3;
 
 /** Splits the engine's stream into standard output and standard error, and reads it at the pace of the slower one. */
 function demultiplex(container: Container, stream: Duplex, stdout: Writable, stderr: Writable): void {
   container.modem.demuxStream(stream, stdout, stderr);
-  stream.on('data', () => {
+  stream.on('data', (chunk: Buffer) => {
+    countStreamedBytes(demuxCopies * chunk.length);
     const fullOutputs = [stdout, stderr].filter((output) => output.writableNeedDrain);
     if (fullOutputs.length === 0) return;
     stream.pause();

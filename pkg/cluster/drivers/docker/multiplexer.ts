@@ -1,4 +1,6 @@
 import { Duplex } from 'node:stream';
+import { countStreamedBytes } from '../../../base/memory/streamed-bytes.ts';
+import { readFrames } from './read-frames.ts';
 
 /** A frame is a type (1 byte), a stream ID (4), a length (4) and a payload. */
 const frame = { open: 0, data: 1, end: 2, reset: 3, credit: 4 } as const;
@@ -73,16 +75,12 @@ export class Multiplexer {
 
   constructor(link: Duplex, onOpen?: (stream: Duplex, request: string) => void) {
     this.#link = link;
-    let pending = Buffer.alloc(0);
-    link.on('data', (chunk: Buffer) => {
-      pending = Buffer.concat([pending, chunk]);
-      while (pending.length >= headerBytes && pending.length >= headerBytes + pending.readUInt32BE(5)) {
-        const [type, id, end] = [pending.readUInt8(), pending.readUInt32BE(1), headerBytes + pending.readUInt32BE(5)];
-        const payload = pending.subarray(headerBytes, end);
-        pending = pending.subarray(end);
-        if (type === frame.open) onOpen?.(this.#add(id), payload.toString());
-        else this.#streams.get(id)?.receive(type, payload);
-      }
+    const payloadBytes = (header: Buffer): number => header.readUInt32BE(5);
+    readFrames(link, { headerBytes, payloadBytes }, (header, payload) => {
+      const type = header.readUInt8();
+      const id = header.readUInt32BE(1);
+      if (type === frame.open) onOpen?.(this.#add(id), payload.toString());
+      else this.#streams.get(id)?.receive(type, payload);
     });
     this.closed = new Promise<void>((resolve) => {
       link.on('end', resolve).on('close', resolve).on('error', resolve);
@@ -116,6 +114,7 @@ export class Multiplexer {
     header.writeUInt8(type);
     header.writeUInt32BE(id, 1);
     header.writeUInt32BE(payload.length, 5);
+    countStreamedBytes(payload.length);
     if (this.#link.writable) this.#link.write(Buffer.concat([header, payload]));
   }
 }

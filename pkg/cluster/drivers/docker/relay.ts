@@ -6,6 +6,7 @@ import { Flow, forwardDatagrams } from '../../../host-network/forwarding/forward
 import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
 import { connectFirst, relayConnections } from '../../../host-network/forwarding/forward.ts';
 import { Multiplexer } from './multiplexer.ts';
+import { readFrames } from './read-frames.ts';
 
 /*
  * macOS and Windows cannot reach a container's address, and an engine cannot publish more ports of a running container.
@@ -28,15 +29,7 @@ function sendDatagram(stream: Duplex, data: Buffer): void {
 }
 
 function onDatagram(stream: Duplex, receive: (data: Buffer) => void): void {
-  let pending = Buffer.alloc(0);
-  stream.on('data', (chunk: Buffer) => {
-    pending = Buffer.concat([pending, chunk]);
-    while (pending.length >= 2 && pending.length >= 2 + pending.readUInt16BE()) {
-      const end = 2 + pending.readUInt16BE();
-      receive(pending.subarray(2, end));
-      pending = pending.subarray(end);
-    }
-  });
+  readFrames(stream, { headerBytes: 2, payloadBytes: (header) => header.readUInt16BE() }, (_, data) => receive(data));
 }
 
 /** Connects a stream to those of its targets that `allows` accepts. */
