@@ -2,6 +2,7 @@
 // deploy/build/build.mjs.
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { resolve } from 'node:path';
 import { build } from 'esbuild';
 import { buildDashboard } from './build-dashboard.mjs';
 import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
@@ -45,6 +46,14 @@ const withoutProtoLoader = {
   },
 };
 
+/** Replaces the optional native module of `ws`, which a bundle cannot contain. */
+const webSocketMask = {
+  name: 'web-socket-mask',
+  setup({ onResolve }) {
+    onResolve({ filter: /^bufferutil$/ }, () => ({ path: resolve('pkg/base/http/web-socket-mask.ts') }));
+  },
+};
+
 /**
  * esbuild is written in Go, and needs about 2 GB for these bundles. Collecting garbage only near that size saves a
  * quarter of its time. This must be called before esbuild starts.
@@ -65,11 +74,10 @@ export async function buildCommands() {
   const options = {
     ...nodeBundle,
     ...minified,
-    plugins: [...nodeBundle.plugins, withoutProtoLoader, entries],
+    plugins: [...nodeBundle.plugins, withoutProtoLoader, webSocketMask, entries],
     define: {
       ...nodeBundle.define,
       coxswainRelease: JSON.stringify(coxswainRelease),
-      'process.env.WS_NO_BUFFER_UTIL': '"1"',
       'process.env.WS_NO_UTF_8_VALIDATE': '"1"',
     },
     // The image build reads the release from the second line.
