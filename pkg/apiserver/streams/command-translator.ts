@@ -1,7 +1,9 @@
+import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { messageBuffer } from '../../base/http/web-socket.ts';
 import { parseJsonObject } from '../../base/json.ts';
+import { PacedWriter } from '../../base/paced-writer.ts';
 import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
 import {
   commandChannels,
@@ -20,6 +22,11 @@ const abnormalClosure = 1006;
 /** The Status of a failed command repeats its arguments, which can take a megabyte. */
 const statusBytesMax = 4 * 1024 * 1024;
 
+interface Input {
+  readonly stream: SpdyStream;
+  readonly writer: PacedWriter;
+}
+
 /**
  * Connects a WebSocket client of `v5.channel.k8s.io` with a runtime's SPDY server. Each channel is one SPDY stream.
  * Runtimes serve all earlier versions themselves.
@@ -28,9 +35,10 @@ export class CommandTranslator {
   /** Resolves when the connection to the node has closed. */
   readonly closed: Promise<void>;
   readonly #client: WebSocket;
+  readonly #backendSocket: Duplex;
   readonly #spdy: SpdyClient;
   readonly #sender: WebSocketSender;
-  readonly #inputs = new Map<number, SpdyStream>();
+  readonly #inputs = new Map<number, Input>();
   #openOutputs = 0;
   #statusBytes = Buffer.alloc(0);
   #hasInput = false;
@@ -40,6 +48,7 @@ export class CommandTranslator {
   constructor(connection: WebSocketClient, backend: Upgraded, streams: ExecOptions, clock: Clock) {
     const client = connection.webSocket;
     this.#client = client;
+    this.#backendSocket = backend.socket;
     this.closed = new Promise((resolve) => backend.socket.once('close', () => resolve()));
     this.#spdy = new SpdyClient(backend.socket, backend.head, () => this.#end());
     this.#sender = new WebSocketSender(connection, this.#spdy);
@@ -48,7 +57,6 @@ export class CommandTranslator {
     if (streams.stdout) this.#openOutput('stdout');
     if (streams.stderr && !streams.tty) this.#openOutput('stderr');
     if (streams.tty) this.#openInput('resize');
-    this.#spdy.onDrain(() => client.resume());
     this.#sender.send(readyMessage(streams));
     client.on('message', (message) => this.#receive(messageBuffer(message)));
     client.on('error', () => undefined);
@@ -59,7 +67,8 @@ export class CommandTranslator {
 
   #openInput(type: 'stdin' | 'resize'): void {
     const stream = this.#spdy.open({ streamtype: type }, { onData: () => undefined, onEnd: () => undefined });
-    this.#inputs.set(commandChannels[type], stream);
+    const writer = new PacedWriter(this.#backendSocket, this.#client, (payload, done) => stream.write(payload, done));
+    this.#inputs.set(commandChannels[type], { stream, writer });
   }
 
   #openOutput(type: 'stdout' | 'stderr' | 'error'): void {
@@ -87,11 +96,11 @@ export class CommandTranslator {
       return;
     }
     if (channel === commandChannels.stdin) this.#hasInput = true;
-    if (this.#inputs.get(channel)?.write(message.subarray(1)) === false) this.#client.pause();
+    this.#inputs.get(channel)?.writer.write(message.subarray(1));
   }
 
   #endInput(channel: number): void {
-    this.#inputs.get(channel)?.end();
+    this.#inputs.get(channel)?.stream.end();
     this.#inputs.delete(channel);
   }
 

@@ -22,8 +22,11 @@ export interface StreamEvents {
 }
 
 export interface SpdyStream {
-  /** Returns false when the buffer of the connection is full; wait for `onDrain` before writing much more. */
-  write(payload: Buffer): boolean;
+  /**
+   * Returns false when the buffer of the connection is full; wait for `onDrain` before writing much more. Calls `onSent`
+   * when the payload has been sent or discarded.
+   */
+  write(payload: Buffer, onSent?: () => void): boolean;
   /** Ends the sending side of the stream. */
   end(): void;
   /** Abandons both directions, so that the peer stops sending. No more events follow. */
@@ -68,12 +71,7 @@ export class SpdyClient {
     this.#send(encodeSynStream(id, this.#headers.write(headers)));
     let ended = false;
     return {
-      write: (payload) => {
-        let writable = true;
-        for (let i = 0; i < payload.length; i += maxDataBytes)
-          writable = this.#send(encodeData(id, payload.subarray(i, i + maxDataBytes), false));
-        return writable;
-      },
+      write: (payload, onSent) => this.#sendData(id, payload, onSent),
       end: () => {
         if (!ended) this.#send(encodeData(id, Buffer.alloc(0), true));
         ended = true;
@@ -121,10 +119,23 @@ export class SpdyClient {
     target.on('drain', release).on('finish', release).on('close', release);
   }
 
+  #sendData(id: number, payload: Buffer, onSent: (() => void) | undefined): boolean {
+    if (payload.length === 0) onSent?.();
+    let writable = true;
+    for (let start = 0; start < payload.length; start += maxDataBytes) {
+      const end = start + maxDataBytes;
+      const frame = encodeData(id, payload.subarray(start, end), false);
+      writable = this.#send(frame, end >= payload.length ? onSent : undefined);
+    }
+    return writable;
+  }
+
   /** Discards the frame if the connection is closing. A failed write would lose the data that is still to be read. */
-  #send(frame: Buffer): boolean {
+  #send(frame: Buffer, onSent?: () => void): boolean {
     countStreamedBytes(frame.length);
-    return !this.#socket.writable || this.#socket.write(frame);
+    if (this.#socket.writable) return this.#socket.write(frame, onSent);
+    onSent?.();
+    return true;
   }
 
   #read(chunk: Buffer): void {
