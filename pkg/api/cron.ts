@@ -1,4 +1,5 @@
 /** Parses the schedules of CronJobs. The error messages are those of upstream's parser, robfig/cron. */
+import { zoneOffsets } from '../base/time-zones/zone-offsets.ts';
 import { durationProblem, parseGoDuration } from './codec/time.ts';
 
 const descriptors: Readonly<Record<string, string>> = {
@@ -86,19 +87,8 @@ export function scheduleError(text: string): string | undefined {
 /** Zones that Go accepts and Intl does not. */
 const otherZones = new Set(['Local', 'Factory']);
 
-/**
- * Reports whether a time zone exists. Go reads zones from files, so names are case-sensitive; each part starts with an
- * upper-case letter.
- */
 export function isTimeZone(name: string): boolean {
-  if (otherZones.has(name)) return true;
-  if (name.split('/').some((part) => !/^[A-Z]/.test(part))) return false;
-  try {
-    new Intl.DateTimeFormat('en-US', { timeZone: name });
-    return true;
-  } catch {
-    return false;
-  }
+  return otherZones.has(name) || zoneOffsets(name) !== undefined;
 }
 
 /** Rounds down to whole seconds, and to at least one. */

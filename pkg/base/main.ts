@@ -3,6 +3,7 @@ import { collectAfterBursts, collectAfterStart } from './memory/heap.ts';
 import type { Logger } from './log.ts';
 import { OptionError } from './option-error.ts';
 import { noteRollback, rollbackSignal } from './rollbacks.ts';
+import { useSystemZones } from './time-zones/system-zones.ts';
 
 /** Long enough for a whole cluster to start. */
 const startupCollectionMs = 25_000;
@@ -22,6 +23,7 @@ export async function runMain(logger: Logger, main: (signal: AbortSignal) => Pro
   const controller = new AbortController();
   if (running.size === 0) {
     process.exitCode = 0;
+    useSystemZones();
     process.on(rollbackSignal, noteRollback);
     if (process.execArgv.includes('--no-memory-reducer')) collectAfterBursts(startupCollectionMs);
     else collectAfterStart(startupCollectionMs);

@@ -20,6 +20,7 @@ const packagedPrograms = [
 const packagedData = [
   ...['libc.so.6', 'libssl.so.3', 'libjemalloc.so.2', 'xtables/libxt_nat.so'].map((name) => `${libraries}/${name}`),
   ...['etc/nginx/mime.types', 'etc/ssl/certs/ca-certificates.crt', 'usr/share/nginx/html/index.html'],
+  ...['usr/share/zoneinfo/America/Vancouver', 'usr/share/zoneinfo/zone.tab'],
 ];
 /** The Debian releases that no mirror has, and "compiler" if it fails. */
 let unavailable: readonly string[] = [];

@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { emulatedVersionVariable } from '../base/flags/emulated-version-flag.ts';
 import { formerImageTag, gitVersionOf, kubernetesVersions, unversionedImageTag } from '../base/kubernetes-version.ts';
+import { zoneDirectory } from '../base/time-zones/system-zones.ts';
 import { Layer } from '../images/oci/layer.ts';
 import { imageName, loadedAnnotation, type LayoutImage } from '../images/oci/layout-index.ts';
 import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci/oci-layout.ts';
@@ -84,16 +85,27 @@ function addIptables(layer: Layer, rootfs: string): void {
     }
 }
 
-/** Builds the layer with Node.js and the network tools. Returns undefined if the cache has it already. */
+/** The names of zones start with a capital. The other files are tables, and a link to the host's zone. */
+function zoneFiles(rootfs: string): readonly string[] {
+  const names = readdirSync(path.join(rootfs, zoneDirectory), { recursive: true, encoding: 'utf8' });
+  return names
+    .filter((name) => /^[A-Z]/.test(name))
+    .map((name) => `${zoneDirectory}/${name}`)
+    .filter((file) => statSync(path.join(rootfs, file)).isFile())
+    .toSorted();
+}
+
+/** Builds the layer with Node.js, the time zones and the network tools. Returns undefined if the cache has it. */
 async function buildBaseLayer(context: ImageBuildContext): Promise<StoredLayer | undefined> {
   const { cache, rootfs, layout } = context;
   if (!hasContent(baseLayerFile(cache))) await rm(path.join(cache, 'coxswain-base.inputs'), { force: true });
   let stored: StoredLayer | undefined;
-  await buildIfChanged(context, 'coxswain-base', [path.basename(rootfs)], async () => {
+  await buildIfChanged(context, 'coxswain-base', [path.basename(rootfs), zoneDirectory], async () => {
     const layer = new Layer();
     addSystemFiles(layer);
     addMergedUsr(layer);
     copyFromRoot(layer, rootfs, [node, ...(await baseLayerBinaries(rootfs)), ...nodejsDataFiles(rootfs)]);
+    copyFromRoot(layer, rootfs, zoneFiles(rootfs));
     addIptables(layer, rootfs);
     addBusybox(layer, 'usr/bin', context.busybox);
     await tryInLayer(context, layer, [`/${node}`, '--version'], `delete ${rootfs} and run the command again`);

@@ -1,4 +1,5 @@
 import { readDuration } from '../../base/duration.ts';
+import { zoneOffsets } from '../../base/time-zones/zone-offsets.ts';
 import { formatDoublePositional } from './text.ts';
 
 const nanosPerSecond = 1_000_000_000n;
@@ -129,20 +130,5 @@ function zoneOffset(seconds: number, zone: string): number | undefined {
   if (zone === '' || zone === 'UTC') return 0;
   const fixed = /^([+-]?)(\d{1,4}):(\d{1,4})$/.exec(zone);
   if (fixed !== null) return (Number(fixed[2]) * 3600 + Number(fixed[3]) * 60) * (fixed[1] === '-' ? -1 : 1);
-  // Unlike Go, Intl ignores the case of names.
-  if (/(^|\/)[^A-Z]/.test(zone)) return undefined;
-  try {
-    const parts = new Intl.DateTimeFormat('en-US', {
-      timeZone: zone,
-      timeZoneName: 'longOffset',
-      era: 'short',
-    }).formatToParts(new Date(seconds * 1000));
-    const name = parts.find((part) => part.type === 'timeZoneName')?.value ?? 'GMT';
-    const match = /^GMT(?:([+-])(\d{2}):(\d{2})(?::(\d{2}))?)?$/.exec(name);
-    if (match === null) return undefined;
-    const size = Number(match[2] ?? 0) * 3600 + Number(match[3] ?? 0) * 60 + Number(match[4] ?? 0);
-    return match[1] === '-' ? -size : size;
-  } catch {
-    return undefined;
-  }
+  return zoneOffsets(zone)?.(seconds);
 }

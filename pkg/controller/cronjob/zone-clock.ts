@@ -1,4 +1,5 @@
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
+import { zoneOffsets } from '../../base/time-zones/zone-offsets.ts';
 
 export interface LocalTime {
   readonly year: number;
@@ -89,11 +90,7 @@ export class ZoneClock {
 }
 
 function offsetReader(zone: string): (ms: number) => number {
-  const format = new Intl.DateTimeFormat('en-US', { timeZone: zone, timeZoneName: 'longOffset' });
-  return (ms) => {
-    const name = format.formatToParts(ms).find(({ type }) => type === 'timeZoneName')?.value ?? '';
-    const [, sign, hours = '0', minutes = '0', seconds = '0'] = /^GMT([+-])(\d+):(\d+)(?::(\d+))?$/.exec(name) ?? [];
-    const size = (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
-    return sign === '-' ? -size : size;
-  };
+  const offsets = zoneOffsets(zone);
+  if (offsets === undefined) throw new RangeError(`unknown time zone ${zone}`);
+  return (ms) => offsets(ms / 1000) * 1000;
 }

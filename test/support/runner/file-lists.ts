@@ -38,4 +38,5 @@ export const clusterSample: readonly string[] = [
   'reset',
   'schedulers',
   'shared-layers',
+  'time-zones',
 ].map((name) => `test/e2e/cluster/${name}.test.ts`);
