@@ -1,8 +1,11 @@
 import { errorMessage } from '../../pkg/base/errors.ts';
+import { collectYoungGeneration } from '../../pkg/base/memory/heap.ts';
+import { collectStreamsWith } from '../../pkg/base/memory/streamed-bytes.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 
 /** Runs a subcommand. An error is printed as one line, with exit code 1, or 2 for an invalid flag. */
 export function runProgram(name: string, main: () => Promise<void>): void {
+  collectStreamsWith(collectYoungGeneration);
   // A closed pipe, as with `| head`, is not a failure unless the command has set an exit code.
   process.stdout.on('error', (err: NodeJS.ErrnoException) => process.exit(err.code === 'EPIPE' ? process.exitCode : 1));
   main().catch((err: unknown) => {

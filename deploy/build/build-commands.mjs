@@ -2,7 +2,6 @@
 // deploy/build/build.mjs.
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { resolve } from 'node:path';
 import { build } from 'esbuild';
 import { buildDashboard } from './build-dashboard.mjs';
 import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
@@ -49,8 +48,12 @@ const withoutProtoLoader = {
 /** Replaces the optional native module of `ws`, which a bundle cannot contain. */
 const webSocketMask = {
   name: 'web-socket-mask',
-  setup({ onResolve }) {
-    onResolve({ filter: /^bufferutil$/ }, () => ({ path: resolve('pkg/base/http/web-socket-mask.ts') }));
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^bufferutil$/ }, ({ path }) => ({ path, namespace: 'mask' }));
+    onLoad({ filter: /./, namespace: 'mask' }, () => ({
+      resolveDir: 'pkg/base/http',
+      contents: "export { copyMasked as mask, applyMask as unmask } from './web-socket-mask.ts';",
+    }));
   },
 };
 

@@ -1,10 +1,10 @@
-import { mask, unmask } from './web-socket-mask.ts';
+import { applyMask, copyMasked } from './web-socket-mask.ts';
 
 const key = Buffer.from([0x37, 0xfa, 0x21, 0x3d]);
 
 test('the example of RFC 6455 is unmasked', () => {
   const payload = Buffer.from([0x7f, 0x9f, 0x4d, 0x51, 0x58]);
-  unmask(payload, key);
+  applyMask(payload, key);
   expect(payload.toString()).toBe('Hello');
 });
 
@@ -17,7 +17,7 @@ test.each([0, 1, 2, 3])('a payload of any length is masked at offset %d, and the
       source.map((byte, index) => byte ^ key.readUInt8(index % 4)),
       offset,
     );
-    mask(source, key, output, offset, length);
+    copyMasked(source, key, output, offset, length);
     expect(output).toEqual(expected);
   }
 });

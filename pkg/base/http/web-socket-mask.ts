@@ -9,7 +9,7 @@ const rotatedKey = new Uint8Array(wordBytes);
 const rotatedKeyAsWord = new Int32Array(rotatedKey.buffer);
 
 /** Applies a frame's mask in place. Masking and unmasking are the same operation. */
-export function unmask(payload: Uint8Array, key: Uint8Array): void {
+export function applyMask(payload: Uint8Array, key: Uint8Array): void {
   const maskByte = (index: number): void => {
     payload[index] = (payload[index] as number) ^ (key[index % wordBytes] as number);
   };
@@ -26,8 +26,14 @@ export function unmask(payload: Uint8Array, key: Uint8Array): void {
   for (let index = 0; index < wordCount; index++) words[index] = (words[index] as number) ^ keyWord;
 }
 
-export function mask(source: Uint8Array, key: Uint8Array, output: Uint8Array, offset: number, length: number): void {
+export function copyMasked(
+  source: Uint8Array,
+  key: Uint8Array,
+  output: Uint8Array,
+  offset: number,
+  length: number,
+): void {
   const payload = output.subarray(offset, offset + length);
   payload.set(source.subarray(0, length));
-  unmask(payload, key);
+  applyMask(payload, key);
 }

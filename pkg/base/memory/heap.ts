@@ -1,13 +1,31 @@
 import type * as inspector from 'node:inspector';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { type Clock, sleep } from '../clock.ts';
 import { relaxed } from '../coalescing-clock.ts';
-import { garbageCollector } from './garbage-collector.ts';
+
+type Collect = (options?: { readonly type: 'minor' }) => void;
+
+/** Returns V8's function `gc`. It keeps a context of its own alive. */
+function exposeGc(): Collect {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as Collect;
+  setFlagsFromString('--no-expose-gc');
+  return collect;
+}
 
 /** Runs a full garbage collection, a pause of some tens of milliseconds. */
 export function collectGarbage(): void {
-  garbageCollector()();
+  exposeGc()();
+}
+
+let keptGc: Collect | undefined;
+
+/** Collects only the young generation. That is cheap enough to do many times a second. */
+export function collectYoungGeneration(): void {
+  keptGc ??= exposeGc();
+  keptGc({ type: 'minor' });
 }
 
 /** `shrinkHeap` collects several times and moves objects, which would pause a larger heap for too long. */

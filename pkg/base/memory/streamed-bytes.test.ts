@@ -1,9 +1,10 @@
-import { collectGarbage } from './heap.ts';
-import { countStreamedBytes } from './streamed-bytes.ts';
+import { collectGarbage, collectYoungGeneration } from './heap.ts';
+import { collectStreamsWith, countStreamedBytes } from './streamed-bytes.ts';
 
 const megabyte = 2 ** 20;
 
 test('the buffers of a long stream do not pile up', () => {
+  collectStreamsWith(collectYoungGeneration);
   collectGarbage();
   const initialBytes = process.memoryUsage().arrayBuffers;
   let mostBytes = 0;
