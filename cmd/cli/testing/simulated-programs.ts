@@ -144,7 +144,8 @@ export class SimulatedPrograms {
     switch (argv[0]) {
       case 'cp':
         if (argv[2] === '-t') {
-          for (const source of argv.slice(4)) files.copy(source, path.join(argv[3] ?? '', path.basename(source)));
+          const [target = '', ...sources] = argv.slice(3).map((file) => file.replace(/^\/\.host/, ''));
+          for (const source of sources) files.copy(source, path.join(target, path.basename(source)));
         } else {
           files.copy(argv.at(-2) ?? '', argv.at(-1) ?? '');
         }
