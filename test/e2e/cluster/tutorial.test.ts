@@ -236,7 +236,7 @@ describe('the course, from nodes to draining', () => {
     );
     follow.kill('SIGINT');
     const text = await kubectl('describe', 'pod', name);
-    expect(text).toMatch(/Image: +nginx:1\.14\.2/);
+    expect(text).toMatch(/Image: +nginx:1\.26/);
     for (const reason of ['Scheduled', 'Created', 'Started']) expect(text).toMatch(new RegExp(`Normal +${reason}`));
   });
 
