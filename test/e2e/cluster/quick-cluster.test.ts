@@ -182,13 +182,15 @@ test('the library starts a cluster from a snapshot, and disposes of it', async (
   expect(existsSync(path.join(own, 'sandbox'))).toBe(false);
 });
 
+test('an upgrade keeps the cluster quick, with its volumes', async () => {
+  must('upgrade', `--state-dir=${state}`);
+  expect(await kubectl('-n', 'kube-system', 'get', 'pods', '-l', 'component=kube-apiserver', '-o', 'name')).toBe('');
+  expect(await inKeeper('cat /data/file')).toBe('first\n');
+});
+
 test('a cluster cannot be converted between kubeadm and quick', () => {
   expect(cluster(...up, '--quick', `--state-dir=${stateDirectory}`)).toEqual([
     expect.stringContaining('the existing cluster is not a quick cluster'),
-    1,
-  ]);
-  expect(cluster('upgrade', `--state-dir=${state}`)).toEqual([
-    expect.stringContaining('a quick cluster cannot be upgraded'),
     1,
   ]);
   expect(cluster(...up, '--quick', '--runtime=docker')).toEqual([
