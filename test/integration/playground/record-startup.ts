@@ -17,7 +17,7 @@ const root = path.resolve(__dirname, '../../..');
 const workerFile = 'pkg/playground/browser/worker.ts';
 const listFile = path.join(root, 'pkg/playground/browser/deferred-modules.ts');
 /** A smaller module is not worth its placeholder. */
-const deferredBytesMin = 1500;
+const deferredBytesMin = 500;
 
 /** The requests of the dashboard when it opens, and the first commands of the lessons. */
 const commands = [
