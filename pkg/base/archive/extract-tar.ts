@@ -3,7 +3,6 @@ import { readdir, unlink } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { countStreamedBytes } from '../memory/streamed-bytes.ts';
 import { joinChunks } from './join-chunks.ts';
 import { filterTar, shortcutPrefix, type TarRules } from './tar-filter.ts';
 import { tarBlockBytes } from './tar-header.ts';
@@ -61,10 +60,7 @@ export async function* outputOf(command: readonly string[], input?: Readable): A
   if (input === undefined) child.stdin.end();
   else pipeline(input, child.stdin).catch(() => undefined);
   try {
-    for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
-      countStreamedBytes(chunk.length);
-      yield chunk;
-    }
+    yield* child.stdout as AsyncIterable<Buffer>;
     const failure = await child.ended;
     if (failure !== undefined)
       throw unread !== undefined && 'syscall' in unread && unread.syscall !== 'write' ? unread : failure;
