@@ -32,7 +32,7 @@ for snapshot in "${layers[@]%/fs}"; do
     # This reference keeps the shared layer, which other containers may have mounted.
     ln -PT "$snapshot" "$copy/link"
     : > "$copy/private"
-    find "$copy" '(' -type d -o -type f ')' -print0 | xargs --null --max-args=64 --max-procs=16 sync --
+    find "$copy" '(' -type d -o -type f ')' -print0 | xargs --null --max-args=64 --max-procs=64 sync --
     mv --exchange -T "$copy" "$snapshot"
   else
     : > "$snapshot/private"

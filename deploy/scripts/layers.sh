@@ -11,7 +11,7 @@ set -eu
 # sync_layers SNAPSHOT...: as in sync-trees.sh. The caller sets DISPOSABLE for a temporary cluster.
 sync_layers() {
   [ -z "${DISPOSABLE:-}" ] || return 0
-  find "$@" '(' -type d -o -type f ')' -print0 | xargs --null --max-args=64 --max-procs=16 sync --
+  find "$@" '(' -type d -o -type f ')' -print0 | xargs --null --max-args=64 --max-procs=64 sync --
 }
 
 # move_to_store SNAPSHOT: its path stays valid throughout, and containers that have mounted it notice nothing.

@@ -12,7 +12,7 @@ shift
 # A file with several names is synced once.
 errors=$(find -H "$@" '(' -type d -o -type f ')' -newerct "@$since" -printf '%D:%i %p\0' 2> /dev/null |
   sort --zero-terminated --unique --key=1,1 | cut --zero-terminated --delimiter=' ' --fields=2- |
-  xargs --null --no-run-if-empty --max-args=64 --max-procs=16 sync -- 2>&1)
+  xargs --null --no-run-if-empty --max-args=64 --max-procs=64 sync -- 2>&1)
 status=$?
 # Pods remove files meanwhile, so a file that cannot be opened is not an error.
 if echo "$errors" | grep 'error syncing' >&2; then exit 1; fi
