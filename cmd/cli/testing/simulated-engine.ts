@@ -18,13 +18,18 @@ function passesFilters(labels: Labels = {}, filters = '{}'): boolean {
   return label.every((wanted) => Object.entries(labels).some((pair) => pair.join('=') === wanted));
 }
 
+function outputFrame(stdout: Buffer): Buffer {
+  const header = Buffer.from([1, 0, 0, 0, 0, 0, 0, 0]);
+  header.writeUInt32BE(stdout.length, 4);
+  return Buffer.concat([header, stdout]);
+}
+
 export class SimulatedEngine {
   /** The next call that starts with a key fails with its message. */
   readonly failures = new Map<string, string>();
   readonly images = new Set<string>();
   facts: object = {};
   readonly modem = {
-    demuxStream: (stream: Readable, stdout: Writable) => stream.on('data', (chunk) => stdout.write(chunk)),
     followProgress: (_: unknown, done: (err: null, rows: readonly object[]) => void) => done(null, []),
   };
   readonly #containers = new Map<string, Docker.ContainerCreateOptions>();
@@ -120,7 +125,6 @@ export class SimulatedEngine {
     const config = this.#containers.get(id);
     return {
       id,
-      modem: this.modem,
       inspect: async () =>
         config === undefined ? notFound() : { ...config, Config: config, State: { Running: this.#running.has(id) } },
       start: () => this.#call(`start ${id}`).then(() => this.#running.add(id)),
@@ -175,7 +179,7 @@ export class SimulatedEngine {
       write: (chunk, _encoding, done) => done(void stdin.write(chunk)),
       final: (done) => done(void stdin.end()),
     });
-    stdout.on('data', (chunk) => stream.push(chunk)).on('end', () => stream.push(null));
+    stdout.on('data', (chunk) => stream.push(outputFrame(chunk))).on('end', () => stream.push(null));
     return {
       start: async () => {
         void run()

@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { sleep, type Clock } from '../../base/clock.ts';
 import type { ExecSyncRequest, ExecSyncResponse } from '../../generated/grpc/cri.ts';
 import type { Streams } from '../../transport/streaming/remote-streams.ts';
-import { OutputReader, type OutputFrame } from './frames.ts';
+import { OutputReader, type OutputFrame } from '../../transport/docker-output.ts';
 import { RuntimeError, runtimeError } from './runtime-error.ts';
 
 /** A connection to an exec process or to a container's main process. */

@@ -1,6 +1,6 @@
 import { normalizeImage } from '../client/image-name.ts';
 import { containerOptions, sandboxOptions } from './create-options.ts';
-import { OutputReader } from './frames.ts';
+import { OutputReader } from '../../transport/docker-output.ts';
 import { logEnd } from './logs/log-file.ts';
 import { afterLast, PlainLogReader, TerminalLogReader } from './logs/log-lines.ts';
 import { podBandwidth } from './network/bandwidth.ts';

@@ -1,4 +1,5 @@
-import { ByteCollector, compacted } from '../../base/memory/byte-collector.ts';
+import { compacted } from '../../base/memory/byte-collector.ts';
+import { FrameSplitter } from '../frame-splitter.ts';
 import { SpdyError } from './spdy-error.ts';
 
 /**
@@ -105,23 +106,9 @@ function uint32(value: number): Buffer {
 /**
  * Splits a byte stream into frames and keeps an incomplete one, of at most 16 MiB, for the next call. Throws SpdyError.
  */
-export class SpdyFrameReader {
-  readonly #begun = new ByteCollector();
-  #wantedBytes = frameHeaderBytes;
-
-  read(chunk: Buffer): readonly SpdyFrame[] {
-    this.#begun.push(chunk);
-    if (this.#begun.length < this.#wantedBytes) return [];
-    let rest = this.#begun.take();
-    const frames: SpdyFrame[] = [];
-    for (;;) {
-      this.#wantedBytes = frameHeaderBytes + (rest.length < frameHeaderBytes ? 0 : rest.readUIntBE(5, 3));
-      if (rest.length < this.#wantedBytes) break;
-      frames.push(parse(rest.subarray(0, frameHeaderBytes), rest.subarray(frameHeaderBytes, this.#wantedBytes)));
-      rest = rest.subarray(this.#wantedBytes);
-    }
-    if (rest.length > 0) this.#begun.push(rest);
-    return frames;
+export class SpdyFrameReader extends FrameSplitter<SpdyFrame> {
+  constructor() {
+    super({ headerBytes: frameHeaderBytes, payloadBytes: (header) => header.readUIntBE(5, 3), parse });
   }
 }
 

@@ -9,18 +9,24 @@ import { countStreamedBytes } from '../../../base/memory/streamed-bytes.ts';
 import { sendAtOnce } from '../../../base/splice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
+import { OutputReader } from '../../../transport/docker-output.ts';
 
 const pollMs = 20;
 /** A command that still runs this long after its output has ended has lost its connection. */
 const exitMsMax = 30_000;
-/** About how many buffers dockerode fills with each byte that it splits. */
-const demuxCopies = 3;
 
-/** Splits the engine's stream into standard output and standard error, and reads it at the pace of the slower one. */
-function demultiplex(container: Container, stream: Duplex, stdout: Writable, stderr: Writable): void {
-  container.modem.demuxStream(stream, stdout, stderr);
+/**
+ * Splits the engine's stream into standard output and standard error, and reads it at the pace of the slower one.
+ * dockerode's `demuxStream` would copy each byte about three times.
+ */
+function demultiplex(stream: Duplex, stdout: Writable, stderr: Writable): void {
+  const frames = new OutputReader();
   stream.on('data', (chunk: Buffer) => {
-    countStreamedBytes(demuxCopies * chunk.length);
+    countStreamedBytes(chunk.length);
+    for (const { source, payload } of frames.read(chunk)) {
+      const output = source === 'stdout' ? stdout : stderr;
+      output.write(payload);
+    }
     const fullOutputs = [stdout, stderr].filter((output) => output.writableNeedDrain);
     if (fullOutputs.length === 0) return;
     stream.pause();
@@ -39,7 +45,7 @@ async function start(container: Container, command: readonly string[], hasInput:
   // A remote engine is reached over TCP.
   sendAtOnce(stream);
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-  demultiplex(container, stream, stdout, stderr);
+  demultiplex(stream, stdout, stderr);
   const end = (): void => {
     stdout.end();
     stderr.end();
@@ -110,7 +116,7 @@ export async function attachCommand(container: Container, command: readonly stri
     stdout.on('resize', resize);
     resize();
     stream.pipe(stdout, { end: false });
-  } else demultiplex(container, stream, stdout, stderr);
+  } else demultiplex(stream, stdout, stderr);
   failOnBrokenPipe(stdout);
   stdin.pipe(stream);
   try {

@@ -1,12 +1,18 @@
 import { Duplex } from 'node:stream';
 import { countStreamedBytes } from '../../../base/memory/streamed-bytes.ts';
-import { readFrames } from './read-frames.ts';
+import { FrameSplitter, type FrameFormat } from '../../../transport/frame-splitter.ts';
 
 /** A frame is a type (1 byte), a stream ID (4), a length (4) and a payload. */
 const frame = { open: 0, data: 1, end: 2, reset: 3, credit: 4 } as const;
 const headerBytes = 9;
 /** The limit on unconsumed bytes per stream. One chunk may exceed it. */
 const windowBytes = 512 * 1024;
+
+const frameFormat: FrameFormat<{ readonly type: number; readonly id: number; readonly payload: Buffer }> = {
+  headerBytes,
+  payloadBytes: (header) => header.readUInt32BE(5),
+  parse: (header, payload) => ({ type: header.readUInt8(), id: header.readUInt32BE(1), payload }),
+};
 
 type Send = (type: number, payload?: Buffer) => void;
 
@@ -75,12 +81,12 @@ export class Multiplexer {
 
   constructor(link: Duplex, onOpen?: (stream: Duplex, request: string) => void) {
     this.#link = link;
-    const payloadBytes = (header: Buffer): number => header.readUInt32BE(5);
-    readFrames(link, { headerBytes, payloadBytes }, (header, payload) => {
-      const type = header.readUInt8();
-      const id = header.readUInt32BE(1);
-      if (type === frame.open) onOpen?.(this.#add(id), payload.toString());
-      else this.#streams.get(id)?.receive(type, payload);
+    const frames = new FrameSplitter(frameFormat);
+    link.on('data', (chunk: Buffer) => {
+      for (const { type, id, payload } of frames.read(chunk)) {
+        if (type === frame.open) onOpen?.(this.#add(id), payload.toString());
+        else this.#streams.get(id)?.receive(type, payload);
+      }
     });
     this.closed = new Promise<void>((resolve) => {
       link.on('end', resolve).on('close', resolve).on('error', resolve);

@@ -5,8 +5,8 @@ import { splice } from '../../../base/splice.ts';
 import { Flow, forwardDatagrams } from '../../../host-network/forwarding/forward-datagrams.ts';
 import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
 import { connectFirst, relayConnections } from '../../../host-network/forwarding/forward.ts';
+import { FrameSplitter } from '../../../transport/frame-splitter.ts';
 import { Multiplexer } from './multiplexer.ts';
-import { readFrames } from './read-frames.ts';
 
 /*
  * macOS and Windows cannot reach a container's address, and an engine cannot publish more ports of a running container.
@@ -29,7 +29,14 @@ function sendDatagram(stream: Duplex, data: Buffer): void {
 }
 
 function onDatagram(stream: Duplex, receive: (data: Buffer) => void): void {
-  readFrames(stream, { headerBytes: 2, payloadBytes: (header) => header.readUInt16BE() }, (_, data) => receive(data));
+  const datagrams = new FrameSplitter({
+    headerBytes: 2,
+    payloadBytes: (header) => header.readUInt16BE(),
+    parse: (_, data) => data,
+  });
+  stream.on('data', (chunk: Buffer) => {
+    for (const data of datagrams.read(chunk)) receive(data);
+  });
 }
 
 /** Connects a stream to those of its targets that `allows` accepts. */

@@ -1,4 +1,4 @@
-import { OutputReader } from '../frames.ts';
+import { OutputReader } from '../../../transport/docker-output.ts';
 
 /** Docker's timestamps always have nine decimal places, so they can be compared as strings. */
 const stampLength = '2006-01-02T15:04:05.000000000Z'.length;
