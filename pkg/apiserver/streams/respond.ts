@@ -1,3 +1,4 @@
+import { countStreamedBytes } from '../../base/memory/streamed-bytes.ts';
 import { writeChunk } from '../responses/write-response.ts';
 import { ApiError, badRequest, internalError } from '../contracts/api-error.ts';
 import type { HttpResponse } from '../contracts/http.ts';
@@ -59,6 +60,7 @@ export function backendError(status: number, text: string): ApiError {
 export async function copyBody(from: AsyncIterable<Buffer>, to: HttpResponse, signal: AbortSignal): Promise<void> {
   for await (const chunk of from) {
     if (signal.aborted) break;
+    countStreamedBytes(chunk.length);
     await writeChunk(to, chunk);
   }
   to.end();
