@@ -1,7 +1,9 @@
 import { statSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
+import path from 'node:path';
 import { advice, coxswain } from '../../../base/advice.ts';
 import { must } from '../../../base/assert.ts';
+import { SystemClock } from '../../../base/clock.ts';
+import { watchPath } from '../../../base/files/watch-path.ts';
 import { untilAborted } from '../../../base/signals.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { waitForClusterNodes, writeKubeconfig } from '../../readiness/admin-client.ts';
@@ -47,8 +49,7 @@ interface QuickNodes {
   readonly driver: Pick<QuickDriver, 'nodes'>;
 }
 
-const pollMs = 10;
-const roundsPerExitCheck = 20;
+const exitCheckMs = 200;
 const exitRecordedMs = 10_000;
 /** A slow host may have to unpack images first. */
 const startMs = 300_000;
@@ -69,13 +70,23 @@ async function failure(code: ClusterErrorCode, what: string, node: QuickNode): P
 
 async function waitForControl(startedMs: number, node: QuickNode, signal?: AbortSignal): Promise<void> {
   const deadline = performance.now() + startMs;
-  // Finding the node's processes reads many files, so most rounds only try the socket.
-  const socket = { path: node.pathFromHere(controlSocket) };
-  for (let round = 0; !(await canConnect(socket)); round++) {
-    const end = round % roundsPerExitCheck === 0 ? await exitErrorSince(startedMs, node) : undefined;
-    if (end !== undefined) throw end;
-    if (performance.now() > deadline) throw await failure('timeout', 'does not respond', node);
-    await delay(pollMs, undefined, { signal });
+  const socket = node.pathFromHere(controlSocket);
+  let wake = (): void => undefined;
+  const watched = { clock: new SystemClock(), fallbackMs: exitCheckMs, names: [path.basename(socket)] };
+  const stopWatching = watchPath(path.dirname(socket), watched, () => wake());
+  const timer = setInterval(() => wake(), exitCheckMs);
+  try {
+    for (;;) {
+      const woken = new Promise<void>((resolve) => (wake = resolve));
+      if (await canConnect({ path: socket })) return;
+      const exitError = await exitErrorSince(startedMs, node);
+      if (exitError !== undefined) throw exitError;
+      if (performance.now() > deadline) throw await failure('timeout', 'does not respond', node);
+      await untilAborted(woken, signal);
+    }
+  } finally {
+    stopWatching();
+    clearInterval(timer);
   }
 }
 
