@@ -97,7 +97,7 @@ replaceParts({
   'cluster/modes/quick/container/prepare-container': { prepareContainer: {} },
   'host-network/forwarding/forward-services': { ServiceForwarder: {} },
   'cluster/modes/quick/node/snapshot-store': {
-    SnapshotStore: { agent: { name: 'checkpoint agent' }, takeInitial: asyncPart('take the initial snapshot') },
+    SnapshotStore: { agent: { name: 'checkpoint agent' } },
   },
   'cluster/modes/quick/node/control-server': {
     // It starts at the same time as other steps, so it is recorded in a file.

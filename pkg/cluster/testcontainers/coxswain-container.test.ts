@@ -113,6 +113,7 @@ test('images, snapshots and saved files go through the control server', async ()
   await cluster.restore(await cluster.snapshot());
   await cluster.reset();
   expect(control.call.mock.calls).toEqual([
+    ['POST', '/initial'],
     ['POST', '/images', archive],
     ['POST', '/snapshots'],
     ['POST', '/snapshots/first/restore'],
@@ -132,7 +133,11 @@ test('the kubeconfig follows the published port after a restart', async () => {
   expect(cluster.getAliasedKubeConfig('k8s')).toBe('server: https://k8s:6443');
   await cluster.stop();
   expect(beforeLoss.mock.calls).toEqual([[true], [true]]);
-  expect(control.close).toHaveBeenCalledTimes(2);
+  expect(control.call.mock.calls).toEqual([
+    ['POST', '/initial'],
+    ['POST', '/initial'],
+  ]);
+  expect(control.close).toHaveBeenCalledTimes(4);
 });
 
 test.each([
@@ -142,7 +147,7 @@ test.each([
 ])('an image is sent only if the node lacks its current build: %s on %j', async (id, nodes, callCount) => {
   const cluster = await (await newContainer()).start();
   const images = [{ name: 'docker.io/library/app:1', source: 'loaded', id, nodes }];
-  control.call.mockResolvedValueOnce(JSON.stringify({ images }));
+  control.call.mockClear().mockResolvedValueOnce(JSON.stringify({ images }));
   await cluster.loadImage('app:1');
   expect(control.call).toHaveBeenCalledTimes(callCount);
 });

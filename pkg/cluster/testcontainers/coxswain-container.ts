@@ -165,7 +165,9 @@ export class CoxswainContainer extends GenericContainer {
     });
     const save: SaveImage = (image) => dockerode.getImage(image).get();
     const isOffline = isOfflineEnvironment({ ...process.env, ...this.environment });
-    return new StartedCoxswainContainer(started, await readKubeconfig(started), save, { isOffline });
+    const kubeConfig = await readKubeconfig(started);
+    await takeInitialSnapshot(started, kubeConfig);
+    return new StartedCoxswainContainer(started, kubeConfig, save, { isOffline });
   }
 
   /**
@@ -236,9 +238,12 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
 
   #connect(inside: string): Connection {
     const kubeConfig = withServer(inside, `https://${this.getHost()}:${this.getMappedPort(apiPort)}`);
-    const credentials = parseKubeconfig(inside, { file: kubeconfigFile });
-    const control = new ControlClient({ host: this.getHost(), port: this.getMappedPort(controlPort) }, credentials);
-    return { inside, kubeConfig, control, noted: noteCluster({ kubeconfig: kubeConfig }) };
+    return {
+      inside,
+      kubeConfig,
+      control: connectControl(this, inside),
+      noted: noteCluster({ kubeconfig: kubeConfig }),
+    };
   }
 
   /** Another container may get the port of one that has stopped. */
@@ -351,6 +356,7 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     await super.restart(options);
     this.#connection = this.#connect(await readKubeconfig(this));
     this.#isStopped = false;
+    await takeInitialSnapshot(this, this.#connection.inside);
   }
 
   protected override async containerStopping(): Promise<void> {
@@ -359,6 +365,17 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     this.#isStopped = true;
     this.#connection.control.close();
   }
+}
+
+function connectControl(started: StartedTestContainer, kubeconfig: string): ControlClient {
+  const credentials = parseKubeconfig(kubeconfig, { file: kubeconfigFile });
+  return new ControlClient({ host: started.getHost(), port: started.getMappedPort(controlPort) }, credentials);
+}
+
+/** A reused container keeps the one that it has. Only this module asks for it, because it restarts the pods. */
+async function takeInitialSnapshot(started: StartedTestContainer, kubeconfig: string): Promise<void> {
+  const control = connectControl(started, kubeconfig);
+  await control.call('POST', '/initial').finally(() => control.close());
 }
 
 async function readKubeconfig(started: StartedTestContainer): Promise<string> {

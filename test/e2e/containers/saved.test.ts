@@ -189,15 +189,17 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
   expect(await opened.makeApiClient(CoreV1Api).readNamespacedConfigMap(pool)).toHaveProperty('data.addresses');
   expect(opened.getCurrentCluster()?.caData).toBe(config.getCurrentCluster()?.caData);
   expect(await userOf(opened, token)).toBe(account);
-  expect(await keeperWith(opened, 2)).toBe(name);
+  // The checkpoint at the end of the start boots the pod once more, and so does each reset from that checkpoint.
+  expect(await keeperWith(opened, 3)).toBe(name);
   await cluster.reset();
+  expect(await keeperWith(opened, 3)).toBe(name);
   const { items } = await opened.makeApiClient(CoreV1Api).listNamespacedConfigMap({ namespace });
   expect(items.map(({ metadata }) => metadata?.name)).toEqual(['first', 'kube-root-ca.crt']);
   // A restart of the container also starts from the file.
   await cluster.restart();
   const again = configOf(cluster);
   expect(await labelOfNew(again, 'second')).toBe('yes');
-  expect(await keeperWith(again, 2)).toBe(name);
+  expect(await keeperWith(again, 3)).toBe(name);
 });
 
 test('a file of release 1.36.0 is restored, and its token stays valid', async () => {

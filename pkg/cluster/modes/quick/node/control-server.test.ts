@@ -23,6 +23,7 @@ const node = {
 const save = jest.fn();
 const handlers: ControlHandlers = {
   states: {
+    takeInitial: async () => undefined,
     take: async () => 'first',
     restore: async (name) => name === 'first',
     forget: async (name) => name === 'first',
@@ -67,6 +68,7 @@ test.each([
   ['GET', '/images', '{"images":[],"layers":[]}'],
   ['GET', '/images/archive?name=team/app:1&tag=copy:1', 'archive of copy:1'],
   ['GET', '/ready', 'pod a\npod b'],
+  ['POST', '/initial', ''],
   ['POST', '/snapshots', 'first'],
   ['POST', '/snapshots/first/restore', ''],
   ['DELETE', '/snapshots/first', ''],

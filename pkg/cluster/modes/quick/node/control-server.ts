@@ -35,7 +35,7 @@ export interface ControlledNode {
 
 /** The handlers that become available when the cluster is ready. */
 export interface ControlHandlers {
-  readonly states: Pick<SnapshotStore, 'take' | 'restore' | 'forget'>;
+  readonly states: Pick<SnapshotStore, 'takeInitial' | 'take' | 'restore' | 'forget'>;
   readonly images: Pick<LocalImages, 'load' | 'inventory' | 'archive'>;
   /** Pods and Services of the saved state that did not become ready again. */
   readonly notReady?: readonly string[];
@@ -81,8 +81,9 @@ async function imageArchive(images: ControlHandlers['images'], query: URLSearchP
  *     DELETE /kubelet               stops the kubelet, before the node shuts down
  *     GET /ready                    returns the workloads that did not recover, one per line
  *     POST /snapshots               takes a snapshot and returns its name; accepts ?restartPods=false
+ *     POST /initial                 takes the snapshot "initial", unless it was taken before
  *     DELETE /snapshots/NAME        deletes a snapshot
- *     POST /snapshots/NAME/restore  restores a snapshot; "initial" is the state at startup
+ *     POST /snapshots/NAME/restore  restores a snapshot
  *     GET /saved                    returns an archive of the whole cluster, for --from
  *     POST /images                  loads a "docker save" or OCI archive and returns the image names
  *     GET /images                   returns the images and their layers as JSON
@@ -176,6 +177,7 @@ export class ControlServer implements Runnable {
     if (/^POST snapshots(\?restartPods=(true|false))?$/.test(call)) {
       return { status: 201, text: await states.take({ restartPods: !call.endsWith('false') }) };
     }
+    if (call === 'POST initial') return states.takeInitial().then(() => done);
     if (call === 'POST snapshots NAME restore') return (await states.restore(name)) ? done : unknownState;
     if (call === 'DELETE snapshots NAME') return (await states.forget(name)) ? done : unknownState;
     if (call === 'POST images') return loadImages(images, request);

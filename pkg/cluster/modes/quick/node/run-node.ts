@@ -247,12 +247,8 @@ export async function runFirstNode(
       );
     }
     const isStored = saved !== undefined && from === stateFile;
-    await Promise.all([
-      // A driver resets its nodes by itself, and they would copy all of their volumes at every start.
-      states.takeInitial({ withVolumes: isContainer || stateFile === undefined }),
-      // Persist new keys and a new version now, so that they survive a power failure.
-      isStored && versionOfSnapshot(saved.snapshot) === kubernetesVersion ? undefined : writer?.write(),
-    ]);
+    // Persist new keys and a new version now, so that they survive a power failure.
+    if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
     markReady({
       states,
       images,

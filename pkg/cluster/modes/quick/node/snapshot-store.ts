@@ -41,8 +41,7 @@ export class SnapshotStore {
   readonly #silently: RollbackOptions;
   #cri: CriClient | undefined;
   #count = 0;
-  /** Why there is no initial snapshot. */
-  #initialError: unknown;
+  #initial: Promise<void> | undefined;
   constructor(deps: SnapshotStoreDependencies) {
     this.#deps = deps;
     this.#store = new MemoryObjectStore(deps.storage);
@@ -55,14 +54,13 @@ export class SnapshotStore {
     });
   }
 
-  /** A saved cluster can have a volume that no snapshot can copy. It is still usable, and only a reset fails. */
-  async takeInitial({ withVolumes }: { readonly withVolumes: boolean }): Promise<void> {
-    const taken = this.#inSession(async (agents) => {
-      if (withVolumes) return takeCheckpoint(agents, initialState, this.#silently);
-      await agents.objects.capture();
-      await agents.objects.commit(initialState, { restartPods: true, nodes: [this.#deps.nodeName], servedPorts: {} });
-    });
-    await taken.catch((err: unknown) => (this.#initialError = err));
+  /**
+   * Takes the snapshot that a reset restores, unless an earlier call has. A saved cluster can have a volume that no
+   * snapshot can copy. It is still usable, and only a reset fails.
+   */
+  async takeInitial(): Promise<void> {
+    this.#initial ??= this.#inSession((agents) => takeCheckpoint(agents, initialState, this.#silently));
+    await this.#initial.catch(() => undefined);
   }
 
   async take(options: SnapshotOptions = {}): Promise<string> {
@@ -75,7 +73,8 @@ export class SnapshotStore {
   async restore(name: string): Promise<boolean> {
     const isReset = name === initialState;
     if (!this.#snapshots.has(name)) {
-      if (isReset) throw this.#initialError;
+      // This throws the reason why the snapshot is missing.
+      if (isReset) await this.#initial;
       return false;
     }
     await this.#inSession(async (agents) => {
