@@ -3,12 +3,12 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/client-node';
-import { GenericContainer, Network, type StartedNetwork } from 'testcontainers';
+import { Network, type StartedNetwork } from 'testcontainers';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
-import { nodeImage } from './node-image.ts';
+import { toolContainer } from './node-image.ts';
 import { until } from './until.ts';
 
 const prometheus = path.resolve('.cache/containers/prometheus');
@@ -34,7 +34,7 @@ const phase = async (name: string): Promise<string | undefined> =>
 
 /** Runs curl in another container on the network until it gets the local image's response. */
 async function curlFromOtherContainer(...words: readonly string[]): Promise<string> {
-  const other = await new GenericContainer(await nodeImage())
+  const other = await (await toolContainer())
     .withNetwork(network)
     .withEntrypoint(['sleep'])
     .withCommand(['infinity'])
@@ -187,7 +187,7 @@ test('Prometheus in another container scrapes the API server', async () => {
       },
     ],
   };
-  const container = await new GenericContainer(await nodeImage())
+  const container = await (await toolContainer())
     .withNetwork(network)
     .withExposedPorts(9090)
     .withCopyFilesToContainer([

@@ -1,5 +1,5 @@
-import { GenericContainer, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers';
-import { nodeImage } from './node-image.ts';
+import { Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers';
+import { toolContainer } from './node-image.ts';
 import { until } from './until.ts';
 
 const debianEtcd = '/usr/bin/etcd';
@@ -10,7 +10,7 @@ let ours: StartedTestContainer;
 let theirs: StartedTestContainer;
 
 async function etcd(name: string, entrypoint: readonly string[]): Promise<StartedTestContainer> {
-  return new GenericContainer(await nodeImage())
+  return (await toolContainer())
     .withNetwork(network)
     .withNetworkAliases(name)
     .withExposedPorts(2379)
