@@ -4,6 +4,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { findExecutable } from '../../../pkg/host/find-executable.ts';
+import { jvmLogFlags } from '../../integration/clients/java.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { nodeImage } from './node-image.ts';
 
@@ -91,9 +92,7 @@ test('without privileges, the container says what it needs', async () => {
 });
 
 testWith('mvn')('the Java recipe runs a pod', async () => {
-  // By default, the JVM writes its warnings to standard output, such as one about the cgroups of the engine's sandbox.
-  const logFlags = ['-Xlog:disable', '-Xlog:all=warning:stderr'];
-  const java = ['java', ...logFlags, '--class-path', `${libraries}/java/*`, 'Example.java'];
+  const java = ['java', ...jvmLogFlags, '--class-path', `${libraries}/java/*`, 'Example.java'];
   expect(await run(blockOf('docs/testcontainers.md', 'void main()'), 'Example.java', java)).toBe('Running\n');
 });
 

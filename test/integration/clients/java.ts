@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { run, type Outcome } from './server.ts';
 
+/** By default, the JVM writes its warnings to standard output, such as one about the cgroups of the engine's sandbox. */
+export const jvmLogFlags: readonly string[] = ['-Xlog:disable', '-Xlog:all=warning:stderr'];
+
 /** Compiles and runs a Java program of one file. */
 export async function runJava(
   source: string,
@@ -26,7 +29,7 @@ export async function runJava(
       source,
     ]);
     if (compiled.code !== 0) return compiled;
-    return await run('java', ['-cp', `${work}:${classes}`, path.basename(source, '.java')], { env });
+    return await run('java', [...jvmLogFlags, '-cp', `${work}:${classes}`, path.basename(source, '.java')], { env });
   } finally {
     rmSync(work, { recursive: true, force: true });
   }
