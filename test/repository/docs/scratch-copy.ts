@@ -21,6 +21,7 @@ const parts = [
   'pkg',
   'proto',
   'test/integration/playground/record-startup.ts',
+  'test/slow/dashboard/lessons.test.ts',
   'test/upstream/recorded',
   'test/support/runner',
   'Makefile',
