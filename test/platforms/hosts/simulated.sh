@@ -32,7 +32,9 @@ on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
 import_base_image() {
   local commands=(bash sh dash cat mkdir mv rm sleep tar dpkg-deb xargs)
   [ ! -e "$cache/rootfs/usr/bin/node" ] || commands+=(node)
-  tar -C "$cache/rootfs/" -c bin lib lib64 etc run tmp var usr/{lib,lib64,local,share} "${commands[@]/#/usr/bin/}" |
+  local paths=(bin lib lib64 etc run tmp var usr/{lib,lib64,local,share} "${commands[@]/#/usr/bin/}")
+  # Before version 1.35, tar exits with 1 if another checkout links to one of these shared files meanwhile.
+  { tar -C "$cache/rootfs/" --warning=no-file-changed -c "${paths[@]}" || [ $? = 1 ]; } |
     "$engine" in "$work/engine" docker import - node:26-trixie-slim
 }
 
