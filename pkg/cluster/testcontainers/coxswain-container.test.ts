@@ -6,6 +6,7 @@ import type { CoxswainContainer } from './coxswain-container.ts';
 
 const control = { call: jest.fn(async () => 'first'), download: jest.fn(), close: jest.fn() };
 const beforeLoss = jest.fn();
+const stopContainer = jest.fn(async () => undefined);
 const nodeSetup = jest.fn(() => ({ files: [{ target: '/ca.crt' }, { target: '/proxy' }], warnings: ['no IPv6'] }));
 const archive = Readable.from(['archive']);
 const missing = Object.assign(new Error('reference does not exist'), { statusCode: 404 });
@@ -52,7 +53,7 @@ async function startContainer(this: {
     getMappedPort: (port: number) => port + portOffset,
     restart: () => (portOffset += 10_000),
     copyArchiveFromContainer: jest.fn(),
-    stop: jest.fn(),
+    stop: stopContainer,
   } as unknown as testcontainers.StartedTestContainer;
 }
 
@@ -107,6 +108,16 @@ test("the user's image is used as it is, and a failure has the cluster's explana
   expect(container).toMatchObject({ createOpts: { Image: 'registry.example/node:1' } });
 });
 
+test('a start that fails after the container is ready stops it, unless it is reused', async () => {
+  control.call.mockRejectedValueOnce(new Error('socket hang up'));
+  await expect((await newContainer()).withReuse().start()).rejects.toThrow('socket hang up');
+  expect(stopContainer).not.toHaveBeenCalled();
+
+  control.call.mockRejectedValueOnce(new Error('socket hang up'));
+  await expect((await newContainer()).start()).rejects.toThrow('socket hang up');
+  expect(stopContainer).toHaveBeenCalledTimes(1);
+});
+
 test('images, snapshots and saved files go through the control server', async () => {
   const cluster = await (await newContainer()).start();
   await cluster.use('app');
@@ -137,7 +148,7 @@ test('the kubeconfig follows the published port after a restart', async () => {
     ['POST', '/initial'],
     ['POST', '/initial'],
   ]);
-  expect(control.close).toHaveBeenCalledTimes(4);
+  expect(control.close).toHaveBeenCalledTimes(3);
 });
 
 test.each([

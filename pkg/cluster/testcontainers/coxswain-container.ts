@@ -165,9 +165,16 @@ export class CoxswainContainer extends GenericContainer {
     });
     const save: SaveImage = (image) => dockerode.getImage(image).get();
     const isOffline = isOfflineEnvironment({ ...process.env, ...this.environment });
-    const kubeConfig = await readKubeconfig(started);
-    await takeInitialSnapshot(started, kubeConfig);
-    return new StartedCoxswainContainer(started, kubeConfig, save, { isOffline });
+    try {
+      const kubeConfig = await readKubeconfig(started);
+      const control = connectControl(started, kubeConfig);
+      await takeInitialSnapshot(control).finally(() => control.close());
+      return new StartedCoxswainContainer(started, kubeConfig, save, { isOffline });
+    } catch (err) {
+      // The caller gets nothing to stop. Other processes may be using a reused container.
+      if (!this.reuse) await started.stop().catch(() => undefined);
+      throw err;
+    }
   }
 
   /**
@@ -356,7 +363,7 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     await super.restart(options);
     this.#connection = this.#connect(await readKubeconfig(this));
     this.#isStopped = false;
-    await takeInitialSnapshot(this, this.#connection.inside);
+    await takeInitialSnapshot(this.#control);
   }
 
   protected override async containerStopping(): Promise<void> {
@@ -373,9 +380,8 @@ function connectControl(started: StartedTestContainer, kubeconfig: string): Cont
 }
 
 /** A reused container keeps the one that it has. Only this module asks for it, because it restarts the pods. */
-async function takeInitialSnapshot(started: StartedTestContainer, kubeconfig: string): Promise<void> {
-  const control = connectControl(started, kubeconfig);
-  await control.call('POST', '/initial').finally(() => control.close());
+async function takeInitialSnapshot(control: ControlClient): Promise<void> {
+  await control.call('POST', '/initial');
 }
 
 async function readKubeconfig(started: StartedTestContainer): Promise<string> {
