@@ -18,8 +18,8 @@ export interface CheckpointSummary {
   /** False treats every pod as if it had the label. */
   readonly restartPods: boolean;
   readonly takenAtMs: number;
-  /** Names the copies of the volumes on each node, and the images. Without it, the checkpoint has only objects. */
-  readonly volumesId?: string | undefined;
+  /** Names the copies of the volumes on each node, and the images. */
+  readonly volumesId: string;
   /** The names of the cluster's nodes, sorted. */
   readonly nodes: readonly string[];
   /** The ports that pods were listening on, and that a Service leads to. */

@@ -47,7 +47,7 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
   const restored = onAllNodes(agents, async (node, name) => {
     await node.waitForRemoval(podsToKill);
     const changedVolumes = inspections.find((inspection) => inspection.node === name)?.changedVolumes ?? [];
-    if (checkpoint.volumesId !== undefined) await node.restoreVolumes(checkpoint.volumesId, changedVolumes);
+    await node.restoreVolumes(checkpoint.volumesId, changedVolumes);
   });
   await Promise.all([restored, sleep(clock, settleMs)]);
   return true;
@@ -70,11 +70,9 @@ async function restoreState(
     if (!(await runPass(agents, checkpoint, clock))) break;
   }
   const { volumesId } = checkpoint;
-  if (volumesId !== undefined)
-    await agents.images.restore(volumesId, await listImagesByNode(agents), { keepsNewImages });
+  await agents.images.restore(volumesId, await listImagesByNode(agents), { keepsNewImages });
   const summary = await agents.objects.startPods();
-  if (volumesId !== undefined)
-    await onAllNodes(agents, (node) => node.restorePodFiles(volumesId, summary.startingPods));
+  await onAllNodes(agents, (node) => node.restorePodFiles(volumesId, summary.startingPods));
   await onAllNodes(agents, (node) => node.releaseStarts(summary.awaitedPods));
   await onAllNodes(agents, (node) => node.startControllers());
   return summary;

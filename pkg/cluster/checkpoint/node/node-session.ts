@@ -191,7 +191,6 @@ export class NodeSession implements NodeCalls {
     checkpoint: CheckpointSummary,
     volumes: readonly VolumeDirectory[],
   ): Promise<readonly string[]> {
-    if (checkpoint.volumesId === undefined) return [];
     const ownVolumes = await findOwnVolumes(await readDiskLayout(), this.#onThisNode(volumes), checkpoint.takenAtMs);
     return this.#deps.copies.findChanged(checkpoint.volumesId, ownVolumes);
   }

@@ -143,7 +143,7 @@ export class CheckpointFiles implements CheckpointStorage {
     const volumesIds: string[] = [];
     for (const name of await this.listNames()) {
       const header = await readHeader(this.#path(name)).catch(ignoreErrno('Z_DATA_ERROR', 'Z_BUF_ERROR'));
-      if (header?.volumesId !== undefined) volumesIds.push(header.volumesId);
+      if (header !== undefined) volumesIds.push(header.volumesId);
     }
     return volumesIds;
   }

@@ -47,6 +47,6 @@ export class MemoryCheckpoints implements CheckpointStorage {
   }
 
   async listVolumesIds(): Promise<readonly string[]> {
-    return [...this.#checkpoints.values()].flatMap(({ volumesId }) => volumesId ?? []);
+    return [...this.#checkpoints.values()].map(({ volumesId }) => volumesId);
   }
 }
