@@ -28,7 +28,8 @@ export const singleNodeOptions: OptionTable = {
       name: 'control-port',
       type: 'int',
       default: '6444',
-      description: "Port of the API that the Testcontainers module uses. Requires an administrator's client certificate.",
+      description:
+        "Port of the API that the Testcontainers module uses. Requires an administrator's client certificate.",
     },
     {
       name: 'join',
