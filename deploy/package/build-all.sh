@@ -32,6 +32,8 @@ echo "$node_archive"
 deploy/package/build-node-image.sh .coxswain $bundle $out
 archive=$(node deploy/package/pack-archive.mjs $out)
 echo "$archive"
-deploy/package/build-standalone.sh "$archive" "$node_archive" $out .coxswain/cache/rootfs ||
-  { [ $? = 77 ] && ! $is_release; }
+deploy/package/build-standalone.sh "$archive" "$node_archive" $out .coxswain/cache/rootfs || {
+  status=$?
+  if [ $status != 77 ] || $is_release; then exit $status; fi
+}
 if $is_release; then npx tsx deploy/package/publish-npm.ts $out --check; fi

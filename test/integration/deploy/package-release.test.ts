@@ -66,6 +66,27 @@ test('a release stops if it cannot download kubectl for the Debian package', () 
   expect(run('OUTPUT=ok deploy/package/build-all.sh --release').stdout).toBe('ok\nno kubectl\n');
 });
 
+test.each([
+  { standalone: 0, flags: '--release', status: 0 },
+  { standalone: 77, flags: '', status: 0 },
+  { standalone: 77, flags: '--release', status: 77 },
+  { standalone: 2, flags: '', status: 2 },
+])('only an ordinary build may leave out the standalone archive: %j', ({ standalone, flags, status }) => {
+  const standIns = {
+    'bin/npx': 'true',
+    'deploy/fetch-clients.sh': 'true',
+    'deploy/package/build-package.sh': 'true',
+    'deploy/package/build-node-image.sh': 'true',
+    'deploy/package/build-standalone.sh': `exit ${standalone}`,
+  };
+  mkdirSync(path.join(repository, 'bin'));
+  writeFileSync(path.join(repository, 'deploy/package/pack-archive.mjs'), '');
+  for (const [name, command] of Object.entries(standIns)) {
+    writeFileSync(path.join(repository, name), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+  }
+  expect(run(`PATH=$PWD/bin:$PATH OUTPUT=ok deploy/package/build-all.sh ${flags}`).status).toBe(status);
+});
+
 test('the workflow accepts only the tag and the repository of package.json', () => {
   expect(run('deploy/package/check-tag.sh v2.2.0 example/coxswain').status).toBe(0);
   expect(run('deploy/package/check-tag.sh v2.3.0 example/coxswain').stderr).toContain('has version 2.2.0');
