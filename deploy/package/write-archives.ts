@@ -26,9 +26,12 @@ export interface ArchiveOptions {
   readonly isFast: boolean;
 }
 
-/** The long window finds the code that the Go programs share, and the code that the bundles share. */
+/**
+ * The long window finds the code that the Go programs share, and the code that the bundles share. The fast level must
+ * also keep the package below the limit of npm's registry, because a rehearsal checks that.
+ */
 export function compressionFlags(isFast: boolean): readonly string[] {
-  return [isFast ? '-1' : '-19', '--long=27'];
+  return [isFast ? '-7' : '-19', '--long=27'];
 }
 
 /** Runs the zstd of a root filesystem, which also reads gzip. */
