@@ -197,7 +197,7 @@ export function surroundings(user: User): Promise<Cases> {
     await user.expectData();
   };
   const processesOf = async (command: string, program: string): Promise<readonly string[]> =>
-    (await laptop.run(['pgrep', '-f', `^[^ ]*(${program}) .*cluster ${command} `])).output.split('\n');
+    (await laptop.run(['pgrep', '-f', `^[^ ]*(${program}) .*internal ${command} `])).output.split('\n');
   const killed = (command: string, name: string) => async (): Promise<void> => {
     await user.provide('quick');
     await user.must('start', 'dev', '--host-loopback-port=18090');
