@@ -72,10 +72,9 @@ metadata: {name: broken}
 spec: {deviceSelector: {driver: gpu.example.com}, taint: {key: broken, effect: NoSchedule}}
 `;
 
-test.each([
-  ['cluster.tar', 5],
-  ['quick-cluster.tar', 3],
-])('%s changes its Kubernetes version without restarting containers', async (name, format) => {
+const samples = ['cluster.tar', 'quick-cluster.tar'];
+
+test.each(samples)('%s changes its Kubernetes version without restarting containers', async (name) => {
   const [port = 0] = await freePorts(1);
   const from = path.join(project, 'test/repository/releases/stores/29933703', name);
   await coxswain('create', '--reuse', '--preset=tutorial', `--from=${from}`, `--api-port=${port}`, '--offline');
@@ -94,7 +93,7 @@ test.each([
   await kubectl(['create', '-f', '-'], taintRule);
   const file = path.join(directory, 'saved.tar');
   await coxswain('save', file);
-  expect(await readManifest(file)).toMatchObject({ version: format, kubernetesVersion: '1.37' });
+  expect(await readManifest(file)).toMatchObject({ version: 7, kubernetesVersion: '1.37' });
   for (const args of [
     ['upgrade', stateFlag()],
     ['create', '--reuse', '--preset=tutorial', `--from=${file}`, `--state-dir=${directory}/copy`],
