@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { AgentOptions } from 'node:https';
 import path from 'node:path';
+import type { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { CoreV1Api, createConfiguration, KubeConfig, ServerConfiguration } from '@kubernetes/client-node';
-import { Agent } from 'undici';
+import { Agent, type Dispatcher } from 'undici';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 import { bundle } from '../../integration/contract/server.ts';
@@ -27,6 +29,13 @@ function nodeBinary(major: string): string | undefined {
   return fetched(`node-${major}/bin/node`);
 }
 
+/** undici itself closes the connection if a response arrives before it has read the end of a streamed body. */
+const withWholeBodies: Dispatcher.DispatcherComposeInterceptor = (dispatch) => (options, handler) => {
+  if (!options.body) return dispatch(options, handler);
+  void buffer(options.body as Readable).then((body) => dispatch({ ...options, body }, handler));
+  return true;
+};
+
 /** The client creates an agent for each request, unless it is given one. */
 async function keptAliveClient(kubeconfig: string): Promise<{ core: CoreV1Api; agent: Agent; connections: URL[] }> {
   const config = new KubeConfig();
@@ -37,10 +46,11 @@ async function keptAliveClient(kubeconfig: string): Promise<{ core: CoreV1Api; a
   const agent = new Agent({ connect: { ca, cert, key }, connections: 1, allowH2: false });
   const connections: URL[] = [];
   agent.on('connect', (origin) => connections.push(origin));
+  const dispatcher = agent.compose(withWholeBodies);
   const configuration = createConfiguration({
     baseServer: new ServerConfiguration(config.getCurrentCluster()?.server ?? '', {}),
     authMethods: {
-      default: { getName: () => 'agent', applySecurityAuthentication: (context) => context.setDispatcher(agent) },
+      default: { getName: () => 'agent', applySecurityAuthentication: (context) => context.setDispatcher(dispatcher) },
     },
   });
   return { core: new CoreV1Api(configuration), agent, connections };
