@@ -38,7 +38,10 @@ export async function writeNodeImage(directory: string): Promise<void> {
   const entries = new Map(libraries.map((file) => [file.slice(1), program(file)]));
   entries.set('bin/node', program(process.execPath));
   const layout = new OciLayout(directory);
-  await layout.addImage([baseName], { Env: ['PATH=/bin'] }, [await storeLayer(layout, entries)]);
+  // The image has no ld.so.cache, through which the host finds libraries outside the default directories.
+  const libraryPath = [...new Set(libraries.map((file) => path.dirname(file)))].join(':');
+  const Env = ['PATH=/bin', `LD_LIBRARY_PATH=${libraryPath}`];
+  await layout.addImage([baseName], { Env }, [await storeLayer(layout, entries)]);
   await layout.writeIndex();
 }
 
