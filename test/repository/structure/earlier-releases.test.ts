@@ -44,7 +44,7 @@ const headings = [...changelog.matchAll(/^## (\d+\.\d+\.\d+) /gm)].map(([, versi
 const releases = ['1.36.0', ...headings];
 /** Matches the version of a release, but no IP address, and no version in a URL, a tag or another project's name. */
 const named = new RegExp(
-  `(?<![\\w./@-]|(semver\\.org|spec) )(${releases.join('|').replaceAll('.', '\\.')})(?![\\w-]|\\.\\d)`,
+  `(?<![\\w./@-]|(semver\\.org|spec) |openapi: ')(${releases.join('|').replaceAll('.', '\\.')})(?![\\w-]|\\.\\d)`,
 );
 /** Matches the words that do not tell which release they mean. For another project, write "an older Kubernetes release". */
 const unnamed = /\b(earlier|older|previous|former|prior|first) (Coxswain )?releases?\b/i;
@@ -114,8 +114,8 @@ test.each([
   expect(linesWithVersion(text)).toEqual(lines);
 });
 
-test('in the manual, only the changelog, the list of formats and the measurements name a release', () => {
-  const exceptions = ['docs/CHANGELOG.md', 'docs/reference/file-formats.md', 'docs/performance.md'];
+test('in the manual, only the changelog and the list of formats name a release', () => {
+  const exceptions = ['docs/CHANGELOG.md', 'docs/reference/file-formats.md'];
   const pages = listFiles(/^(README|docs\/.*)\.md$/).filter((page) => !exceptions.includes(page));
   expect(findLines(pages, linesWithVersion)).toEqual([]);
 });
