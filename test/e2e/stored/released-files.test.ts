@@ -69,6 +69,20 @@ test.each([
   await expectRollbackToSample(`$SAMPLES/../792c2856/${prefix}`, nodes);
 });
 
+test.each([
+  ['cluster', ['m-k8s', 'w1-k8s']],
+  ['quick-cluster', ['m-k8s']],
+])('the %s of release 3.0.0 keeps its volumes and checkpoint, and starts with its record', async (sample, nodes) => {
+  const directory = '$SAMPLES/../456152e0';
+  await run(`coxswain create sample --from "${directory}/${sample}.tar"`);
+  await expectSavedNote();
+  await expectRollbackToSample(`${directory}/checkpoint-${sample}`, nodes);
+  await run(`coxswain stop sample
+    sed "s|/home/user|$PWD|" "${directory}/coxswain-${sample}.json" > coxswain/clusters/sample/coxswain-cluster.json
+    coxswain start sample`);
+  expect(await run('coxswain list')).toMatch(new RegExp(`sample +Running +${nodes.length}/${nodes.length} .*1\\.38`));
+});
+
 test('a v1alpha1 configuration creates its cluster', async () => {
   await run('coxswain create --config "$SAMPLES/cluster-config.yaml"');
   expect(await run('coxswain list')).toMatch(/sample +Running +1\/1/);

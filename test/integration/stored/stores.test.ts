@@ -88,3 +88,21 @@ describe('release 2.5.0', () => {
     expect(recordFormat.decode(text)?.spec).toMatchObject(currentSettings(text));
   });
 });
+
+describe('release 3.0.0', () => {
+  const directory = path.join(samples, '../456152e0');
+
+  test.each([
+    ['cluster.tar', ['m-k8s', 'w1-k8s']],
+    ['quick-cluster.tar', ['m-k8s']],
+  ])('%s opens as format 7, with its nodes', async (file, names) => {
+    const { manifest } = await openSavedFile(path.join(directory, file), 'cluster');
+    expect(manifest.version).toBe(7);
+    expect(manifest.nodes.map(({ name }) => name)).toEqual(names);
+  });
+
+  test.each(['coxswain-cluster.json', 'coxswain-quick-cluster.json'])('the record %s keeps its settings', (file) => {
+    const text = readFileSync(path.join(directory, file), 'utf8');
+    expect(recordFormat.decode(text)?.spec).toMatchObject(currentSettings(text));
+  });
+});

@@ -19,6 +19,8 @@ test.each([
   ['1159e398/checkpoint-quick-m-k8s.tgz', memory],
   ['792c2856/checkpoint-cluster-m-k8s.tgz', etcd],
   ['792c2856/checkpoint-quick-cluster-m-k8s.tgz', memory],
+  ['456152e0/checkpoint-cluster-m-k8s.tgz', etcd],
+  ['456152e0/checkpoint-quick-cluster-m-k8s.tgz', memory],
 ])('%s opens whole', async (sample, store) => {
   const directory = path.join(parent, sample.replace('/', '-'));
   execFileSync('tar', ['-xzf', path.join(__dirname, 'stores', sample), `--one-top-level=${directory}`]);
