@@ -26,11 +26,6 @@ export interface CheckpointSummary {
   readonly servedPorts: PodPorts;
 }
 
-export interface SelectedCheckpoint extends CheckpointSummary {
-  /** The checkpoint has the add-ons of another build of Coxswain than the control plane's. */
-  readonly hasOtherBuild: boolean;
-}
-
 /** A directory that a PersistentVolume names, or that one of the user's pods writes to as a hostPath volume. */
 export interface VolumeDirectory {
   /** Undefined if it can be on any node. */
@@ -153,7 +148,7 @@ export interface ObjectCalls {
   remove(name: string): Promise<void>;
   listVolumesIds(): Promise<readonly string[]>;
   /** Selects the checkpoint for the remaining calls. Rejects if the cluster cannot return to it. */
-  select(name: string, nodes: readonly string[]): Promise<SelectedCheckpoint>;
+  select(name: string, nodes: readonly string[]): Promise<CheckpointSummary>;
   /** Returns the volumes of the cluster and of the checkpoint. */
   listVolumes(): Promise<readonly VolumeDirectory[]>;
   plan(inspections: readonly NodeInspection[]): Promise<PlanSummary>;

@@ -132,7 +132,7 @@ function startRollback(nodeName?: string) {
     progress: (detail) => (status = detail),
     note: (text) => notes.push(text),
   }).then(
-    ({ hasOtherBuild }) => (status = hasOtherBuild ? 'done, with another build' : 'done'),
+    () => (status = 'done'),
     (err: Error) => (status = err.message),
   );
   return async (ms = 500) => {
@@ -641,16 +641,15 @@ describe('a rollback waits', () => {
   });
 });
 
-test('a rollback crosses an upgrade of Coxswain, and reports it', async () => {
-  const setApiServer = (image: string) =>
-    set('pods', 'kube-system/kube-apiserver-node', {
-      metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } },
-      spec: { containers: [{ image }] },
-    });
-  setApiServer('first');
+test("a rollback to a checkpoint of another build keeps this build's roles, and takes no checkpoint", async () => {
+  set('clusterroles', 'coxswain:node-network', { rules: ['former'] });
   await checkpoint();
-  setApiServer('second');
-  expect(await runRollback()).toBe('done, with another build');
+  const former = { ...(await checkpoints.load('clean')), build: '-0123abcd' };
+  await checkpoints.save('clean', former);
+  set('clusterroles', 'coxswain:node-network', { rules: ['current'] });
+  expect(await runRollback()).toBe('done');
+  expect(await get('clusterroles/coxswain:node-network')).toMatchObject({ rules: ['current'] });
+  expect(await checkpoints.load('clean')).toBe(former);
 });
 
 describe('a rollback changes nothing', () => {

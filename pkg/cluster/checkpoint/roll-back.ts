@@ -1,13 +1,7 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { WorkloadsNotReadyError } from '../readiness/wait-for-pods.ts';
-import {
-  cannotRollBack,
-  type CheckpointSummary,
-  type ClusterAgents,
-  type StartSummary,
-  type SelectedCheckpoint,
-} from './contracts.ts';
+import { cannotRollBack, type CheckpointSummary, type ClusterAgents, type StartSummary } from './contracts.ts';
 import { listImagesByNode, onAllNodes } from './on-all-nodes.ts';
 
 /** An operator that keeps writing, such as a heartbeat in a status, must not keep a rollback from ending. */
@@ -114,11 +108,7 @@ async function waitUntilReady(agents: ClusterAgents, { clock, progress }: Rollba
 }
 
 /** Returns a running cluster to a checkpoint. It keeps no record of its own progress, so it can always be repeated. */
-export async function rollBack(
-  agents: ClusterAgents,
-  name: string,
-  options: RollbackOptions,
-): Promise<SelectedCheckpoint> {
+export async function rollBack(agents: ClusterAgents, name: string, options: RollbackOptions): Promise<void> {
   await onAllNodes(agents, (node) => node.checkSandboxes());
   const checkpoint = await agents.objects.select(name, [...agents.nodes.keys()].sort());
   options.progress('restoring objects and volumes');
@@ -127,7 +117,6 @@ export async function rollBack(
     if (keptPods.length > 0) options.note(`These pods keep running, with their memory: ${keptPods.join(', ')}`);
     await waitUntilReady(agents, options);
     await onAllNodes(agents, (node) => node.recordSandboxes(reusablePods));
-    return checkpoint;
   } finally {
     await onAllNodes(agents, (node) => node.end());
   }

@@ -53,13 +53,13 @@ export const kubernetesVersion: string = defaultGitVersion;
 /** Defined by deploy/build/build.mjs in the bundle. Undefined when running from source, as tests do. */
 declare const coxswainRelease: string | undefined;
 /** A suffix for image tags. Without it, a node that has one release's image would not pull the next. */
-const release = typeof coxswainRelease === 'undefined' ? '' : `-${coxswainRelease}`;
+export const buildSuffix: string = typeof coxswainRelease === 'undefined' ? '' : `-${coxswainRelease}`;
 export const componentImage = (version: KubernetesVersion): string =>
-  `docker.io/library/coxswain:${gitVersionOf(version)}${release}`;
+  `docker.io/library/coxswain:${gitVersionOf(version)}${buildSuffix}`;
 /** The control plane image with HAProxy added. */
-export const ingressImage = `docker.io/library/coxswain-ingress:${unversionedImageTag}${release}`;
+export const ingressImage = `docker.io/library/coxswain-ingress:${unversionedImageTag}${buildSuffix}`;
 /** Our DNS server, tagged as the CoreDNS image that this Kubernetes version installs. */
-export const dnsImage = `registry.k8s.io/coredns/coredns:v1.14.2${release}`;
+export const dnsImage = `registry.k8s.io/coredns/coredns:v1.14.2${buildSuffix}`;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
 export const defaultNodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
 export const adminGroup = 'kubeadm:cluster-admins';

@@ -7,6 +7,8 @@ import type { ObjectStore, StoreEntries } from './object-store.ts';
 export interface SavedObjects extends CheckpointSummary {
   /** The fingerprint of the store that the entries came from. */
   readonly storeFingerprint: string;
+  /** The `buildSuffix` of the build that took the checkpoint. Release 3.0.0 and older did not record it. */
+  readonly build?: string;
   readonly entries: StoreEntries;
 }
 

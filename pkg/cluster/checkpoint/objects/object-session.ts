@@ -4,6 +4,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { sameJsonExcept } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { keyOf } from '../../../client/resource.ts';
+import { buildSuffix } from '../../../kubeadm/config/constants.ts';
 import { rulesVersion } from '../../../proxy/rules-version.ts';
 import {
   cannotRestartPods,
@@ -15,9 +16,9 @@ import {
   type PlanSummary,
   type StartSummary,
   type VolumeDirectory,
-  type SelectedCheckpoint,
 } from '../contracts.ts';
 import type { CheckpointStorage, SavedObjects } from './checkpoint-storage.ts';
+import { withCurrentComponents } from './current-components.ts';
 import { isInDiscovery } from './discovery.ts';
 import { withoutElapsedTime } from './elapsed-time.ts';
 import { collections, type ObjectStore, type StoreChange, type StoreEntries } from './object-store.ts';
@@ -26,7 +27,7 @@ import { isRestarted, podsByUid, type PodsByUid, startingPods, uidsOf } from './
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
 import { configuresItsNetwork, isAddOn } from './pod-roles.ts';
 import { directoriesShowing } from './pod-volumes.ts';
-import { comparedCollections, hasOtherBuild, requireReadable, requireSameCluster } from './preconditions.ts';
+import { comparedCollections, requireReadable, requireSameCluster } from './preconditions.ts';
 import {
   describeObject,
   listUnreadyOwners,
@@ -51,6 +52,8 @@ export class ObjectSession implements ObjectCalls {
   readonly #startedMs: number;
   #captured: Pick<SavedObjects, 'entries' | 'takenAtMs'> | undefined;
   #selected: SavedObjects | undefined;
+  /** What a checkpoint of another build has recorded. It tells how many pods of each add-on were ready. */
+  #formerEntries: StoreEntries | undefined;
   #lastPlan: RollbackPlan | undefined;
   /** The pods at the last check of readiness. */
   #livePods: PodsByUid = new Map();
@@ -85,7 +88,8 @@ export class ObjectSession implements ObjectCalls {
     const { checkpoints, store } = this.#deps;
     const captured = must(this.#captured, 'a checkpoint captures the objects first');
     const servedPorts = onlyServedPorts(summary.servedPorts, captured.entries);
-    return checkpoints.save(name, { ...summary, ...captured, servedPorts, storeFingerprint: store.fingerprint });
+    const origin = { storeFingerprint: store.fingerprint, build: buildSuffix };
+    return checkpoints.save(name, { ...summary, ...captured, ...origin, servedPorts });
   }
 
   remove(name: string): Promise<void> {
@@ -96,21 +100,18 @@ export class ObjectSession implements ObjectCalls {
     return this.#deps.checkpoints.listVolumesIds();
   }
 
-  async select(name: string, nodes: readonly string[]): Promise<SelectedCheckpoint> {
+  async select(name: string, nodes: readonly string[]): Promise<CheckpointSummary> {
     const { checkpoints, store, clock } = this.#deps;
     const saved = await checkpoints.load(name, store);
     const entries = await store.read(comparedCollections);
     requireSameCluster(saved, { nodes, storeFingerprint: store.fingerprint, entries });
     const { restartPods, takenAtMs, volumesId, servedPorts } = saved;
-    this.#selected = { ...saved, entries: withoutElapsedTime(saved.entries, takenAtMs, clock.nowMs()) };
-    return {
-      restartPods,
-      takenAtMs,
-      volumesId,
-      nodes,
-      servedPorts,
-      hasOtherBuild: hasOtherBuild(saved.entries, entries),
-    };
+    const hasOtherBuild = saved.build !== buildSuffix;
+    const recorded = withoutElapsedTime(saved.entries, takenAtMs, clock.nowMs());
+    const wanted = hasOtherBuild ? withCurrentComponents(recorded, await store.read()) : recorded;
+    this.#selected = { ...saved, entries: wanted };
+    this.#formerEntries = hasOtherBuild ? saved.entries : undefined;
+    return { restartPods, takenAtMs, volumesId, nodes, servedPorts };
   }
 
   async listVolumes(): Promise<readonly VolumeDirectory[]> {
@@ -186,11 +187,12 @@ export class ObjectSession implements ObjectCalls {
     requireNoFailedPod(saved, pods);
     const unreadyPods = listUnreadyPods(saved, pods);
     if (unreadyPods.length > 0) return unreadyPods;
-    const ownerCollections = startingPods(this.#plan).size > 0 ? replicatedCollections : [];
+    const mayLackPods = startingPods(this.#plan).size > 0 || this.#formerEntries !== undefined;
+    const ownerCollections = mayLackPods ? replicatedCollections : [];
     const others = await store.read([collections.services, collections.endpointSlices, ...ownerCollections]);
     return [
       ...listUnreadyServices(new Map([...pods, ...others])),
-      ...listUnreadyOwners(saved, others),
+      ...listUnreadyOwners(this.#formerEntries ?? saved, others),
       ...(await this.#listUndiscoveredDefinitions()),
     ];
   }

@@ -1,16 +1,15 @@
 import { advice, coxswain } from '../../../base/advice.ts';
-import { isMirrorPod } from '../../../api/pod.ts';
 import { versionOfRecord } from '../../../apiserver/storage/data-version.ts';
-import type { Node, Pod } from '../../../generated/types/core-v1.ts';
+import type { Node } from '../../../generated/types/core-v1.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { cannotRollBack } from '../contracts.ts';
 import type { SavedObjects } from './checkpoint-storage.ts';
-import { collections, entriesIn, objectsIn, type StoreEntries, typedObject } from './object-store.ts';
+import { collections, entriesIn, type StoreEntries, typedObject } from './object-store.ts';
 
 const dataVersions = 'coxswain.io/dataversions/';
 
 /** The collections that `requireSameCluster` reads. */
-export const comparedCollections = [collections.nodes, collections.pods, dataVersions];
+export const comparedCollections = [collections.nodes, dataVersions];
 
 /** A rollback has to look into these objects. */
 export function requireReadable(entries: StoreEntries): void {
@@ -26,24 +25,12 @@ export function requireReadable(entries: StoreEntries): void {
   );
 }
 
-function apiServerImage(entries: StoreEntries): string | undefined {
-  const pods = objectsIn<Pod>(entries, `${collections.pods}kube-system/kube-apiserver-`);
-  return pods.find(isMirrorPod)?.spec.containers[0]?.image;
-}
-
 function requireSameVersion(saved: StoreEntries, live: StoreEntries): void {
   const savedVersion = versionOfRecord(entriesIn(saved, dataVersions)[0]?.object);
   const liveVersion = versionOfRecord(entriesIn(live, dataVersions)[0]?.object);
   if (savedVersion !== liveVersion) {
     throw cannotRollBack(`the checkpoint has Kubernetes ${savedVersion}, and the cluster now has ${liveVersion}`);
   }
-}
-
-/** Whether Coxswain has been upgraded since a checkpoint, which then has the add-ons of the former build. */
-export function hasOtherBuild(saved: StoreEntries, live: StoreEntries): boolean {
-  const savedImage = apiServerImage(saved);
-  const liveImage = apiServerImage(live);
-  return savedImage !== undefined && liveImage !== undefined && savedImage !== liveImage;
 }
 
 function requireSameNode(name: string, saved: StoreEntries, live: StoreEntries): void {

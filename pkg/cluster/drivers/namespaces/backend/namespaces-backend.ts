@@ -249,8 +249,7 @@ export class NamespacesBackend implements ClusterBackend {
     if (action.startsWith('take') && !nodes.some((node) => node.isPaused)) await finishClusterSetup(this.#options);
     const places = imagePlaces(this.#context.stateDirectory);
     const images = new CheckpointImages(places, (restoration) => this.images.restoreNames(restoration));
-    const upgrade = (): Promise<void> => this.upgrade(undefined);
-    await runCheckpointAction({ nodes, images, upgrade }, action, name, this.#context.host.progress);
+    await runCheckpointAction({ nodes, images }, action, name, this.#context.host.progress);
   }
 
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {

@@ -23,8 +23,6 @@ const agentStartMs = 60_000;
 
 interface CheckpointTarget extends Pick<ClusterAgents, 'images'> {
   readonly nodes: readonly NamespaceNode[];
-  /** Brings the add-ons to this build of Coxswain. */
-  upgrade(): Promise<void>;
 }
 
 function connectToAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
@@ -88,17 +86,12 @@ export async function runCheckpointAction(
         ),
       );
     case 'roll back':
-    case 'roll back and keep new images': {
-      const { hasOtherBuild, restartPods } = await progress.loggedPhase('rolled back', (detail) =>
+    case 'roll back and keep new images':
+      return progress.loggedPhase('rolled back', (detail) =>
         withAgents(cluster, (agents) =>
           rollBack(agents, name, { ...options, progress: detail, keepsNewImages: action !== 'roll back' }),
         ),
       );
-      if (!hasOtherBuild) return;
-      progress.note('The checkpoint is from before an upgrade of Coxswain, so it is upgraded now.');
-      await cluster.upgrade();
-      return runCheckpointAction(cluster, restartPods ? 'take' : 'take and keep pods', name, progress);
-    }
     case 'delete':
       return progress.loggedPhase('checkpoint deleted', () =>
         withAgents(cluster, (agents) => deleteCheckpoint(agents, name)),
