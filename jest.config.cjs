@@ -25,7 +25,7 @@ const esmPackages = [
   'tsyringe',
 ].join('|');
 const swc = {
-  jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+  jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
   module: { type: 'commonjs' },
   // An inline source map triples the text that V8 scans and keeps. Only a debugger needs it there.
   sourceMaps: require('node:inspector').url() === undefined ? true : 'inline',

@@ -114,7 +114,6 @@ if [ "$scope" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   deploy/fetch-clients.sh
   node --import tsx test/support/fetch-etcd.ts
-  [ -n "${NODE20_BIN:-}" ] || test/support/fetch-node-20.sh
   # Ubuntu does not package kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
     [ "$(id -u)" = 0 ] || { needs_root kubectl; exit; }

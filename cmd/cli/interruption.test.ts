@@ -10,7 +10,7 @@ test('the first signal lets a command clean up, and only a later one ends it at 
   const listenerCount = process.listenerCount('SIGHUP');
   const controller = new AbortController();
   const command = interruptibly(controller, async () => {
-    const onSignal = must(process.listeners('SIGHUP').at(-1), 'the listener');
+    const onSignal = must(process.listeners('SIGHUP').at(-1), 'the listener') as NodeJS.SignalsListener;
     onSignal('SIGINT');
     onSignal('SIGINT');
     now.mockReturnValue(200_000);

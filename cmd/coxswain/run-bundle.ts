@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { cacheBeside, compileBundle } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
-import { resumeOptimization } from './jit-flags.ts';
 
 /** The hash of the sources, which the build defines. */
 declare const coxswainRelease: string;
@@ -24,7 +23,6 @@ export function runBundle(file: string): void {
       if (process.uptime() > uptimeSecondsMax) return;
       // V8 accepts a cache only under the flags with which it was written.
       suspendHeapFlags();
-      resumeOptimization();
       try {
         bundle.writeCache();
       } catch {

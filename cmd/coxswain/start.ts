@@ -4,7 +4,6 @@ import path from 'node:path';
 import { withEntryPoint } from '../cli/command-names.ts';
 import { afterLoading } from './after-loading.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
-import { deferOptimization } from './jit-flags.ts';
 import { runBundle } from './run-bundle.ts';
 
 /**
@@ -29,7 +28,4 @@ const hasOwnBundle = existsSync(program) && !['compile', 'listen'].includes(path
 // Only the complete bundle has a source map.
 if (hasOwnBundle && !process.sourceMapsEnabled) runBundle(program);
 else createRequire(__filename)(bundle);
-afterLoading(process.argv[2], () => {
-  restoreHeapFlags();
-  deferOptimization(process.argv[2]);
-});
+afterLoading(process.argv[2], restoreHeapFlags);

@@ -1,4 +1,4 @@
-import { Duplex } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
@@ -20,24 +20,25 @@ import { logRotation } from '../../pkg/host/own-log.ts';
 import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
 import { forwarderFiles } from '../../pkg/cluster-model/state/layout.ts';
 import { isInContainer } from '../../pkg/host/user-namespace.ts';
+import { joinStreams } from '../../pkg/base/join-streams.ts';
 
 /** Runs in a cluster's container, started by `forward`, and connects the host to the nodes. */
 export async function relay(): Promise<void> {
-  await serveRelay(Duplex.from({ readable: process.stdin, writable: process.stdout }));
+  await serveRelay(joinStreams(process.stdin, process.stdout));
   // Connections may still be open.
   process.exit(0);
 }
 
 /** Runs in a container, and connects it to the host. */
 export async function connectToHost(): Promise<void> {
-  const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
+  const link = joinStreams(process.stdin, process.stdout);
   await relayToHost(link, clustersDirectory(process.env), createLogger('relay'));
   process.exit(0);
 }
 
 /** Runs in a cluster's container, started by `forward`, and connects the host to the build engine. */
 export async function relayBuilds(stateDirectory: string): Promise<void> {
-  const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
+  const link = joinStreams(process.stdin, process.stdout);
   await serveBuildRelay(link, (hasOwnContext) => connectToService(new BuildCache(stateDirectory), hasOwnContext));
   process.exit(0);
 }

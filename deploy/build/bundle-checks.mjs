@@ -1,6 +1,5 @@
 // Fails the build for code that runs from its source, as in unit tests, but not from a bundle.
 import { readFileSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
 import path from 'node:path';
 
 /** The sources that are written for the layout of dist/, and may therefore use their own location. */
@@ -31,17 +30,11 @@ const fatalMessages = [
   'unsupported-require-call',
 ];
 
-/** Nodes run Node.js 20, whichever version runs the build. */
-const laterBuiltins = new Set(['node:quic', 'node:sqlite']);
-
 function importErrors(file, { path: name, kind, external }) {
   if (!external) return [];
   // A script from V8's code cache has no loader of ES modules.
   if (kind === 'dynamic-import') {
     return [`${file}: import('${name}') cannot run in a bundle; use a static import, or require('${name}')`];
-  }
-  if (laterBuiltins.has(name) || (name.startsWith('node:') && !isBuiltin(name))) {
-    return [`${file}: Node.js 20, which the nodes run, has no module ${name}`];
   }
   return [];
 }

@@ -11,7 +11,7 @@ cd "$(dirname "$(readlink -f "$0")")"
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
 command -v dpkg-deb > /dev/null || fail 'dpkg-deb is not installed' 'build the package on Debian or Ubuntu'
 rootfs=$cache/rootfs commands=("$cache"/commands-*/coxswain)
-if [ ! -e "$cache/layout/index.json" ] || [ ! -e "$rootfs/usr/lib/coxswain/js" ]; then
+if [ ! -e "$cache/layout/index.json" ] || [ ! -e "$rootfs/usr/bin/node" ]; then
   fail 'the images have not been built' 'run "coxswain internal build-images"'
 fi
 # In a Debian version, "~" marks a prerelease.
@@ -46,13 +46,10 @@ install -D -m 644 ../../LICENSE "$root/usr/share/doc/coxswain/copyright"
 notices=${bundle%/*}/THIRD-PARTY-NOTICES.txt
 [ ! -e "$notices" ] || install -m 644 "$notices" "$root/usr/share/doc/coxswain/"
 
-# Node.js is that of the nodes. It needs the C library of Debian 13, so it comes with its own libraries and loader.
-cp -r --preserve=mode "$rootfs/usr/lib/coxswain/js" "$lib/"
-loader=$(echo "$rootfs"/usr/lib/*-linux-gnu/ld-linux-*)
-install -D "$rootfs/usr/bin/node" "$lib/lib/node"
-install "$loader" "$lib/lib/ld.so"
-(cd "${loader%/*}" && "$loader" --inhibit-cache --library-path . --list "$lib/lib/node" |
-  awk '$1 ~ /^lib/ {print $1}' | xargs install -m 644 -t "$lib/lib")
+# Node.js is that of the nodes, which wrote the code caches.
+install "$rootfs/usr/bin/node" "$lib/node"
+license=$rootfs/usr/share/doc/nodejs/LICENSE
+[ ! -e "$license" ] || install -m 644 "$license" "$root/usr/share/doc/coxswain/LICENSE.nodejs"
 
 # Ubuntu has no kubectl package. The kubectl of the nodes is included, unless "make deps" has downloaded a newer one.
 kubectl=../../.cache/clients/kubectl

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { createServer, request as httpRequest } from 'node:http';
 import path from 'node:path';
-import { Duplex, PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import { readTextResponse, responseTo } from '../base/http/client-response.ts';
 import { serveInOrder } from '../base/http/http-order.ts';
 import { closeServer, listen } from '../base/http/listen.ts';
@@ -12,6 +12,7 @@ import { forwarderFiles } from '../cluster-model/state/layout.ts';
 import { BuildCache, cacheParts } from './build-cache.ts';
 import { connectToService, serviceRoutes } from './engine-client.ts';
 import { builderSockets } from './socket-paths.ts';
+import { joinStreams } from '../base/join-streams.ts';
 
 test.each([true, false])("the docker driver's relay tells the service about a client's context: %s", async (isOwn) => {
   const directory = temporaryDirectory('relay-');
@@ -29,7 +30,7 @@ test.each([true, false])("the docker driver's relay tells the service about a cl
   await listen(service, { path: cache.pathOf(cacheParts.sockets, builderSockets.service) });
   const toContainer = new PassThrough();
   const toHost = new PassThrough();
-  const link = (readable: Duplex, writable: Duplex): Duplex => Duplex.from({ readable, writable });
+  const link = (readable: Duplex, writable: Duplex): Duplex => joinStreams(readable, writable);
   void serveBuildRelay(link(toContainer, toHost), (hasOwnContext) => connectToService(cache, hasOwnContext));
   const stop = new AbortController();
   const startRelay = (): Promise<Duplex> => Promise.resolve(link(toHost, toContainer));

@@ -1,4 +1,10 @@
-import { constants, createSecureServer, type Http2SecureServer, type ServerHttp2Session } from 'node:http2';
+import {
+  constants,
+  createSecureServer,
+  type Http2SecureServer,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import { createServer as createHttps } from 'node:https';
 import { writeFileSync, renameSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
@@ -62,7 +68,7 @@ async function http2Server(port = 0): Promise<Http2Rig> {
     sessions.add(session);
     session.once('close', () => sessions.delete(session));
   });
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const subject = (stream.session?.socket as TLSSocket | undefined)?.getPeerCertificate().subject;
     users.push(subject?.CN?.toString() ?? '');
     stream.on('error', () => undefined);
@@ -133,7 +139,7 @@ describe('TLS transport', () => {
   test('repeated headers are kept separate', async () => {
     const rig = await http2Server();
     rig.server.removeAllListeners('stream');
-    rig.server.on('stream', (stream) => {
+    rig.server.on('stream', (stream: ServerHttp2Stream) => {
       stream.respond({ ':status': 200, 'x-told': ['one', 'two'] });
       stream.end('{}');
     });
@@ -152,7 +158,7 @@ describe('TLS transport', () => {
     const name = 'Zürich €'.repeat(30_000);
     const text = Buffer.from(JSON.stringify({ metadata: { name } }));
     rig.server.removeAllListeners('stream');
-    rig.server.on('stream', (stream, headers) => {
+    rig.server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.on('error', () => undefined);
       expect(headers['authorization']).toBe(`Bearer ${'t'.repeat(40_000)}`);
       stream.additionalHeaders({ ':status': 103 });
@@ -172,7 +178,7 @@ describe('TLS transport', () => {
   test('a response shorter than its Content-Length is an error', async () => {
     const rig = await http2Server();
     rig.server.removeAllListeners('stream');
-    rig.server.on('stream', (stream) => {
+    rig.server.on('stream', (stream: ServerHttp2Stream) => {
       stream.respond({ ':status': 200, 'content-type': 'application/json', 'content-length': 3 });
       stream.end('{}');
     });
@@ -188,7 +194,7 @@ describe('TLS transport', () => {
     const lines = 3000;
     let written = 0;
     rig.server.removeAllListeners('stream');
-    rig.server.on('stream', (stream) => {
+    rig.server.on('stream', (stream: ServerHttp2Stream) => {
       stream.on('error', () => undefined);
       stream.respond({ ':status': 200 });
       const write = (): void => {

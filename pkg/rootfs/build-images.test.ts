@@ -52,7 +52,7 @@ const toolbox = {
 replaceExports('host/toolbox', { toolboxFor: () => toolbox });
 replaceExports('host/namespace-checks', { requireBuildHost: () => record('check the host') });
 replaceExports('rootfs/node-package', { findNodePackage: () => undefined });
-replaceExports('rootfs/nodejs', { nodejsDataFiles: () => [], snapshotFlags: () => ['--snapshot-blob'] });
+replaceExports('rootfs/nodejs', { nodejsDataFiles: () => [] });
 replaceExports('rootfs/unpack-packages', { unpackPackages: (_: unknown, root: string) => unpack(root) });
 replaceExports('rootfs/rootfs-files', {
   librariesOf: (_: string, programs: readonly string[]) => [

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { chmod, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, lstat, mkdir, readdir, readFile, readlink, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Channel } from '../base/collections/channel.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
 import { packageSources, withoutRetries, type PackageSources, type SourceOptions } from './package-sources.ts';
-import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
-import { hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
+import { copyNodejs, fetchNodejs, hasSupportedNodejs, pinnedNodejs, suitsNodes, unpackNodejs } from './nodejs.ts';
+import { finishAll } from '../host/in-parallel.ts';
+import { currentRootfs, hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
 import { shellFiles } from './shell-files.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
@@ -158,34 +159,56 @@ async function configure(rootfs: string): Promise<void> {
   await write('usr/lib/coxswain/single-id.bpf', singleIdFilter(process.arch));
 }
 
+const shortHash = (value: unknown, length: number): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, length);
+
 /**
- * Builds the nodes' root filesystem from the pinned Debian packages, unless the cache has it. If they cannot be
- * downloaded, an earlier root filesystem stays in use, and the result is a warning.
+ * The ID is a hash of the recipe, followed by a hash of the Node.js. An intact root filesystem of the same recipe keeps
+ * its Node.js, so that a user who updates or switches the host's does not wait for another build.
+ */
+async function rootfsId({ cache, deployDirectory }: RootfsBuild, usesHostNodejs: boolean): Promise<string> {
+  const { pinned } = pinnedGroup(deployDirectory, 'rootfs');
+  const filter = singleIdFilter(process.arch);
+  const recipe = shortHash(
+    [pinned, pinnedNodejs(deployDirectory), excludedFiles, files, links, directories, filter],
+    12,
+  );
+  const currentId = (await readlink(currentRootfs(cache)).catch(() => '')).replace(/^rootfs-/, '');
+  if (currentId.startsWith(recipe) && (await hasRootfs(cache, currentId))) return currentId;
+  return recipe + shortHash(usesHostNodejs && [process.version, (await stat(process.execPath)).size], 6);
+}
+
+/**
+ * Builds the nodes' root filesystem from the pinned Debian packages and Node.js, unless the cache has it. If they cannot
+ * be downloaded, an earlier root filesystem that can run this release stays in use, and the result is a warning.
  */
 export async function buildRootfs(build: RootfsBuild): Promise<string | undefined> {
-  const { pinned } = pinnedGroup(build.deployDirectory, 'rootfs');
-  const id = createHash('sha256')
-    .update(JSON.stringify([pinned, excludedFiles, files, links, directories, nodejsRecipe]))
-    .update(singleIdFilter(process.arch))
-    .digest('hex')
-    .slice(0, 12);
-  const isBuilt = await hasRootfs(build.cache, id);
-  if (isBuilt ? build.keepsPackages === true : await hasUsableRootfs(build.cache))
+  const { cache } = build;
+  const sources = build.sources ?? packageSources(process.env, build);
+  const nodejs = pinnedNodejs(build.deployDirectory);
+  const usesHostNodejs = await suitsNodes(process, nodejs);
+  const fetchArchive = async (from: PackageSources): Promise<string | undefined> =>
+    usesHostNodejs ? undefined : fetchNodejs(nodejs, packagesDirectory(build, 'nodejs'), from);
+  const id = await rootfsId(build, usesHostNodejs);
+  const isBuilt = await hasRootfs(cache, id);
+  const hasFallback = !isBuilt && (await hasUsableRootfs(cache)) && hasSupportedNodejs(currentRootfs(cache), nodejs);
+  if (hasFallback || (isBuilt && build.keepsPackages === true)) {
     try {
       requireUnpackTools();
-      await fetchGroup('rootfs', {
-        ...build,
-        sources: withoutRetries(build.sources ?? packageSources(process.env, build)),
-      });
+      await fetchGroup('rootfs', { ...build, sources: withoutRetries(sources) });
+      await fetchArchive(withoutRetries(sources));
     } catch (err) {
       if (!(err instanceof ClusterError)) throw err;
       if (!isBuilt) return `the nodes keep their earlier packages and Node.js: ${err.message}`;
     }
+  }
   const fill = async (rootfs: string): Promise<void> => {
-    await addPackages('rootfs', rootfs, build);
+    const fetching = fetchArchive(sources);
+    await finishAll([fetching, addPackages('rootfs', rootfs, build)]);
     await configure(rootfs);
-    await prepareNodejs(rootfs);
+    const archive = await fetching;
+    await (archive === undefined ? copyNodejs(process, rootfs) : unpackNodejs(archive, nodejs.version, rootfs));
   };
-  await (isBuilt ? selectRootfs(build.cache, id) : installRootfs(build.cache, id, fill));
+  await (isBuilt ? selectRootfs(cache, id) : installRootfs(cache, id, fill));
   return undefined;
 }

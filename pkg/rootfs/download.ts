@@ -35,11 +35,13 @@ export interface DownloadOptions {
   readonly get: HttpGet;
   readonly retry: RetryPolicy;
   readonly store: DownloadStore;
+  /** What the user can do about a server that fails. By default, it is advice for Debian's mirror. */
+  readonly fix?: string;
   readonly onRetry?: (detail: string) => void;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Ten times the size of the largest package. */
+/** Four times the size of the largest download. */
 const maxFileBytes = 256 * 2 ** 20;
 /** An attempt that gets this much further than all earlier ones has made progress. */
 const progressBytes = 64 * 2 ** 10;
@@ -52,7 +54,10 @@ function isTransient(cause: unknown): boolean {
   return !isSetting && !isCertificateError(cause) && !isFullDisk(cause);
 }
 
-export function downloadError(url: string, cause: unknown): ClusterError {
+const debianFix =
+  'check the network and run the command again, or set https_proxy, or set DEBIAN_MIRROR to a mirror that this host can reach';
+
+export function downloadError(url: string, cause: unknown, serverFix = debianFix): ClusterError {
   if (cause instanceof ClusterError) return cause;
   // When all addresses of a name fail, the error has no message of its own.
   const reason = errorMessage(cause instanceof AggregateError ? cause.errors[0] : cause);
@@ -60,7 +65,7 @@ export function downloadError(url: string, cause: unknown): ClusterError {
   if (isFullDisk(cause)) return new ClusterError('disk-full', message, 'check that the disk has 2 GB free', { cause });
   const fix = isCertificateError(cause)
     ? advice`if a proxy or the mirror has its own CA, pass it with ${setting('ca')} FILE; otherwise check the host's clock`
-    : 'check the network and run the command again, or set https_proxy, or set DEBIAN_MIRROR to a mirror that this host can reach';
+    : serverFix;
   return new ClusterError('command-failed', message, fix, { cause });
 }
 
@@ -114,7 +119,7 @@ export async function downloadUrl(
         const { size } = await file.stat();
         if (size >= furthest + progressBytes) backoff.reset();
         furthest = Math.max(furthest, size);
-        if (!isTransient(cause) || backoff.failures + 1 >= retry.attempts) throw downloadError(url, cause);
+        if (!isTransient(cause) || backoff.failures + 1 >= retry.attempts) throw downloadError(url, cause, options.fix);
         onRetry?.(`retrying ${path.basename(target)}: ${errorMessage(cause)}`);
         const requestedMs = cause instanceof HttpError ? Math.min(cause.retryAfterMs, retry.maxMs) : 0;
         await sleep(Math.max(backoff.nextMs(), requestedMs), undefined, { signal });

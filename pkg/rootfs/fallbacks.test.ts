@@ -13,10 +13,9 @@ function scriptHash(name: string): string {
 
 const gccBusybox = `busybox-${scriptHash('build-busybox.sh')}`;
 const tccBusybox = `busybox-tcc-${scriptHash('build-busybox-tcc.sh')}`;
-const snapshot = 'rootfs/usr/lib/coxswain/js/main.blob';
 const codeCache = 'commands-1/coxswain/etcd.cache';
 const completeBuild = [
-  ...[tccBusybox, `${tccBusybox}-1.28`, snapshot, codeCache, 'debs/bullseye/.complete'],
+  ...[tccBusybox, `${tccBusybox}-1.28`, codeCache, 'debs/bullseye/.complete'],
   ...['commands-1/coxswain/etcd.cjs', 'commands-1/coxswain/start.cjs'],
 ];
 
@@ -53,7 +52,6 @@ test.each<[string, Change]>([
   ["Debian's busybox", { added: [`${tccBusybox}.failed`], removed: [tccBusybox] }],
   ['busybox is not optimized', { choice: 'source' }],
   ['busybox:1.28 has a newer nslookup', { added: [gccBusybox] }],
-  ['startup snapshot', { removed: [snapshot] }],
   ['code cache could not be written: etcd', { removed: [codeCache] }],
   ['lack the nginx of Debian bullseye', { added: ['debs/bullseye/.gone'], removed: ['debs/bullseye/.complete'] }],
 ])('a warning says "%s"', (text, change) => {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { busyboxSource } from './busybox.ts';
@@ -24,6 +24,7 @@ export const imagePackages: readonly string[] = [
 /** Removes the packages from which the root filesystem and the nginx images were built. */
 export async function discardBuildPackages(cache: string, { store }: PackageSources): Promise<void> {
   for (const group of ['rootfs', ...suites]) await discardPackages(path.join(cacheFiles.debs.pathIn(cache), group));
+  await rm(path.join(cacheFiles.debs.pathIn(cache), 'nodejs'), { recursive: true, force: true });
   await store.discardAdded();
 }
 

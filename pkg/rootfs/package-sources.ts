@@ -18,6 +18,8 @@ export interface PackageSources extends DownloadOptions {
   readonly archive: string;
   /** The base URL of the snapshot archive. A user who names a mirror has to name this too, or it is not asked. */
   readonly snapshot: string | undefined;
+  /** The base URL of the releases of Node.js. */
+  readonly nodejsMirror: string;
   /** The file with the OpenPGP keys that sign the archives' indexes. */
   readonly keyring: string;
   /** Is told about packages that are older than the pinned ones. */
@@ -55,6 +57,7 @@ export function packageSources(env: Environment, { deployDirectory, caFiles, sig
     isSecurityGuessed: !security && Boolean(env['DEBIAN_MIRROR']),
     archive: base('DEBIAN_ARCHIVE', 'archive.debian.org'),
     snapshot: env['DEBIAN_SNAPSHOT']?.replace(/\/$/, '') || defaultSnapshot,
+    nodejsMirror: env['NODEJS_ORG_MIRROR']?.replace(/\/$/, '') || 'https://nodejs.org/dist',
     keyring: path.join(deployDirectory, 'images/debian-archive-keyring.asc'),
     get: httpClient(env, () => hostCaBundle(env, caFiles)),
     retry: defaultRetryPolicy,

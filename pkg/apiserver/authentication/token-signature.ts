@@ -1,7 +1,7 @@
-import { constants, createPublicKey, verify, type JsonWebKey } from 'node:crypto';
+import { constants, createPublicKey, verify, type webcrypto } from 'node:crypto';
 
 /** A provider's published JSON Web Key (RFC 7517). Other fields are ignored. */
-export type PublishedKey = JsonWebKey & { readonly kid?: string };
+export type PublishedKey = webcrypto.JsonWebKey & { readonly kid?: string };
 
 /** Go rejects shorter RSA keys. */
 const rsaBitsMin = 1024;

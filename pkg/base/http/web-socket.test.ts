@@ -19,7 +19,7 @@ test('closes the connection after the last message, without waiting for the clie
     'GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n',
   );
   const chunks: Buffer[] = [];
-  socket.on('data', (chunk) => chunks.push(chunk));
+  socket.on('data', (chunk: Buffer) => chunks.push(chunk));
   // Use a deadline, because the library would close the connection after 30 seconds anyway.
   await once(socket, 'end', { signal: AbortSignal.timeout(15_000) });
   const text = Buffer.concat(chunks).toString('latin1');

@@ -1,11 +1,11 @@
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { type Histogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { Counter, reading, type Instrument } from './instruments.ts';
 
 const resolutionMs = 10;
 /** Longer than a typical scrape interval. */
 const unreadMsMax = 300_000;
 
-const rows: readonly (readonly [name: string, help: string, nanoseconds: (delays: IntervalHistogram) => number])[] = [
+const rows: readonly (readonly [name: string, help: string, nanoseconds: (delays: Histogram) => number])[] = [
   ['min', 'The minimum recorded event loop delay.', (delays) => delays.min],
   ['max', 'The maximum recorded event loop delay.', (delays) => delays.max],
   ['mean', 'The mean of the recorded event loop delays.', (delays) => delays.mean],
@@ -15,7 +15,7 @@ const rows: readonly (readonly [name: string, help: string, nanoseconds: (delays
       [
         `p${share}`,
         `The ${share}th percentile of the recorded event loop delays.`,
-        (delays: IntervalHistogram) => delays.percentile(share),
+        (delays: Histogram) => delays.percentile(share),
       ] as const,
   ),
 ];

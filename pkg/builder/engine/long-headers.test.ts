@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { connect as connectHttp2, createServer } from 'node:http2';
+import { connect as connectHttp2, createServer, type ServerHttp2Stream } from 'node:http2';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -12,7 +12,7 @@ test('a long status keeps both ends of its message, and the connection stays usa
   const directory = temporaryDirectory('headers-');
   const socket = path.join(directory, 'socket');
   const filler = 'x'.repeat(200_000);
-  const server = createServer(buildKitSessionOptions).on('stream', (stream) => {
+  const server = createServer(buildKitSessionOptions).on('stream', (stream: ServerHttp2Stream) => {
     const trailers = { 'grpc-status': '2', 'grpc-message': `first${filler}last`, 'grpc-status-details-bin': filler };
     stream.respond({}, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(trailers)).end(filler);

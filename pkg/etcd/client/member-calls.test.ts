@@ -17,7 +17,7 @@ beforeAll(async () => {
     sessions.push(session);
     session.on('ping', () => pings++);
   });
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined);
     stream.resume();
     if (headers[':path'] === '/x/hold') {

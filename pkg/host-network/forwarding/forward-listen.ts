@@ -45,7 +45,7 @@ export async function openPort(
  */
 export async function handOverPorts(requests: readonly string[]): Promise<void> {
   await sendPorts(requests, process);
-  process.disconnect();
+  process.disconnect?.();
 }
 
 /**

@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns/promises';
 import { mkdirSync, rmSync } from 'node:fs';
 import { connect, type AddressInfo } from 'node:net';
 import path from 'node:path';
-import { Duplex, PassThrough, Readable } from 'node:stream';
+import { type Duplex, PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { runDuringTest, VirtualDependencies } from '../../base/testing/service-rig.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
@@ -14,6 +14,7 @@ import { openApiSocket } from '../forwarding/api-socket.ts';
 import { openPort, type PortRequest } from '../forwarding/forward-listen.ts';
 import { nodeResolver } from './node-resolver.ts';
 import type { SandboxSockets } from './sandbox-sockets.ts';
+import { joinStreams } from '../../base/join-streams.ts';
 
 let clustersDirectory: string;
 /** The loopback port that stands for each ADDRESS:PORT/PROTOCOL of the sandbox. */
@@ -60,7 +61,7 @@ async function startCluster(name: string, driver: 'namespaces' | 'docker' = 'nam
       : sandboxFiles.apiSocket.pathIn(sandboxOf(stateDirectory));
   mkdirSync(path.dirname(socket), { recursive: true });
   const connectToApi = (): Duplex =>
-    Duplex.from({ readable: Readable.from([name], { objectMode: false }), writable: new PassThrough().resume() });
+    joinStreams(Readable.from([name], { objectMode: false }), new PassThrough().resume());
   closers.push(await openApiSocket(socket, connectToApi));
 }
 

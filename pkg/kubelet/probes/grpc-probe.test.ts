@@ -1,4 +1,4 @@
-import { createSecureServer, createServer, type Http2Server } from 'node:http2';
+import { createSecureServer, createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
@@ -11,7 +11,7 @@ const known = new Set(['', 'sick']);
 const open = new Set<{ destroy(): void }>();
 beforeAll(async () => {
   server.on('session', (session) => open.add(session));
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const parts: Buffer[] = [];
     stream.on('data', (part: Buffer) => parts.push(part));
     stream.on('end', () => {

@@ -13,7 +13,7 @@ class NodeServer {
   constructor(response: Responder, settings: { readonly maxConcurrentStreams?: number } = {}) {
     this.server = createServer({ settings: { initialWindowSize: 20_000, ...settings } });
     this.server.on('session', (session) => this.sessions.push(session));
-    this.server.on('stream', (stream) => {
+    this.server.on('stream', (stream: ServerHttp2Stream) => {
       const chunks: Buffer[] = [];
       stream.on('error', () => undefined);
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));

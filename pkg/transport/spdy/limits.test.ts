@@ -2,7 +2,7 @@ import { Duplex } from 'node:stream';
 import { encodeData, encodePing, encodeRstStream, encodeSynStream, HeaderBlockWriter } from './frames.ts';
 import { SpdyServer } from './server.ts';
 
-const nextTurn = (): Promise<void> => new Promise(setImmediate);
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Opens streams 1 and 3 for a client that reads nothing. */
 async function connect(): Promise<{ readonly socket: Duplex; readonly stream: Duplex }> {

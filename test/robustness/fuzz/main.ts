@@ -41,7 +41,7 @@ async function runTarget(assignment: Omit<Assignment, 'shared'>): Promise<{ inpu
     worker.on('message', (message: Finding | 'done') =>
       message === 'done' ? resolve(undefined) : findings.push(message),
     );
-    worker.on('error', (err) => resolve(err.stack ?? err.message));
+    worker.on('error', (err: Error) => resolve(err.stack ?? err.message));
     worker.on('exit', () => resolve('the result never came'));
   });
   clearInterval(watchdog);

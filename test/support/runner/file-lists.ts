@@ -9,24 +9,6 @@ export const basicIntegrationFiles: readonly string[] = [
   'test/integration/contract/node.test.ts',
 ];
 
-/** The tests of TLS, certificates, HTTP and the bundle, which depend most on the version of Node.js. */
-export const node20Files: readonly string[] = [
-  'cmd/coxswain/',
-  'pkg/apiserver/guards.test.ts',
-  'pkg/apiserver/outgoing/',
-  'pkg/base/(crypto|http|x509)/',
-  'pkg/client/http',
-  'pkg/builder/engine/',
-  'pkg/kubelet/server/',
-  'pkg/pki/',
-  'pkg/transport/',
-  'test/integration/commands/(code-cache|jit-flags|run-bundle)',
-  'test/integration/deploy/bundle-options',
-  'test/integration/etcd/client-tls',
-  'test/integration/pki/',
-  'test/upstream/oracles/replay.test.ts',
-];
-
 /** These share one cluster outside .coxswain. */
 export const clusterSample: readonly string[] = [
   'dns',

@@ -52,7 +52,6 @@ const stagesByProgram: Readonly<Record<string, string>> = {
   etcd: 'slow',
   '.cache/etcd-tools/usr/bin/etcd': 'slow',
   '.cache/clients/kubectl': 'replay replay-1.34 slow clients',
-  '.cache/clients/node-20/bin/node': 'node-20 decisions',
 };
 
 function run(name: string): Promise<StageResult> {

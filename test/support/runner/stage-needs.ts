@@ -8,9 +8,6 @@ import type { HostCheck } from '../../../pkg/host/host-check.ts';
 /** Returns why the need is not met, or undefined if it is. */
 type Probe = () => string | undefined;
 
-const defaultNode20 = '.cache/clients/node-20/bin/node';
-export const node20Program = process.env['NODE20_BIN'] || path.resolve(defaultNode20);
-
 const builtCommand = [process.execPath, 'dist/coxswain/start.cjs'];
 
 function succeeds(program: string, ...args: readonly string[]): boolean {
@@ -78,7 +75,6 @@ const probes = {
   go: working('Go', 'go', 'version'),
   minitest: working('Ruby with minitest', 'ruby', '-rminitest', '-e', '0'),
   'python venv': working('Python with venv', 'python3', '-c', 'import ensurepip, venv'),
-  'node 20': anyProgram('Node.js 20 (make deps, or NODE20_BIN)', [defaultNode20], 'NODE20_BIN'),
   'etcd 3.5': working('etcd 3.5 (make deps)', '.cache/etcd-tools/usr/bin/etcd', '--version'),
   /** Another version would print other transcripts. */
   'recorded kubectl': anyProgram('kubectl 1.36 (make deps)', ['.cache/clients/kubectl'], 'REPLAY_KUBECTL'),

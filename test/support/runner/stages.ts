@@ -1,8 +1,8 @@
 /** The stages of each Make target, in the order in which they start. */
 import path from 'node:path';
-import { basicIntegrationFiles, clusterSample, node20Files } from './file-lists.ts';
-import { node20Program, type Need } from './stage-needs.ts';
-import { inJest, jestProgram, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
+import { basicIntegrationFiles, clusterSample } from './file-lists.ts';
+import type { Need } from './stage-needs.ts';
+import { inJest, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
 import type { Command, Stage } from './stage.ts';
 
 const tsc = (project: string): Command => node('node_modules/@typescript/native/bin/tsc', '-p', project);
@@ -84,28 +84,6 @@ export const ciStages: readonly Stage[] = [
   { name: 'integration', ...withExtraWorkers(2, jestProject('integration')), needs: ['linux'] },
   { ...check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']), env: withoutExtraCas },
   { ...check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')), env: withoutExtraCas },
-  {
-    // The nodes run this version, whichever one the host has.
-    name: 'node-20',
-    command: [
-      node20Program,
-      // fast-check needs these.
-      '--harmony-iterator-helpers',
-      jestProgram,
-      node20Files.join('|'),
-      '--runInBand',
-      '--selectProjects',
-      'unit',
-      'integration',
-    ],
-    isJest: true,
-    env: {
-      ...withoutExtraCas,
-      PATH: `${path.dirname(node20Program)}${path.delimiter}${process.env['PATH']}`,
-    },
-    needs: ['node 20'],
-    sharing: 'core',
-  },
   // In the background, these two would end long after all other stages.
   withClusters({
     name: 'versions',
@@ -120,8 +98,7 @@ export const ciStages: readonly Stage[] = [
     sharing: 'core',
   }),
   check('fuzz', script('test/robustness/fuzz/main.ts')),
-  // Its time zone data are those of the recordings. Later ones have Morocco's move to UTC in September 2026.
-  check('decisions', [node20Program, '--import', 'tsx', 'test/upstream/decisions/main.ts'], ['node 20']),
+  check('decisions', script('test/upstream/decisions/main.ts')),
   {
     // These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it.
     ...check('vagrantfile', [

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { setMaxListeners } from 'node:events';
-import { createServer as createHttp2 } from 'node:http2';
+import { createServer as createHttp2, type ServerHttp2Stream } from 'node:http2';
 import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
 import { request as requestTls } from 'node:https';
 import type { Server as SocketServer } from 'node:net';
@@ -200,7 +200,7 @@ export class EdgeRig {
   /** Starts a backend that serves HTTP/2 without TLS and responds like a gRPC server. */
   async serveGrpc(namespace: string, name: string): Promise<void> {
     const server = createHttp2();
-    server.on('stream', (stream) => {
+    server.on('stream', (stream: ServerHttp2Stream) => {
       stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
       stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
       stream.pipe(stream);

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import { Duplex, PassThrough, Readable, type Writable } from 'node:stream';
+import { type Duplex, PassThrough, Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container, Exec } from 'dockerode';
@@ -10,6 +10,7 @@ import { sendAtOnce } from '../../../base/splice.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
 import { OutputReader } from '../../../transport/docker-output.ts';
+import { joinStreams } from '../../../base/join-streams.ts';
 
 const pollMs = 20;
 /** A command that still runs this long after its output has ended has lost its connection. */
@@ -78,7 +79,7 @@ export async function execCommand(
 export async function openCommand(container: Container, command: readonly string[]): Promise<Duplex> {
   const { stream, stdout, stderr } = await start(container, command, true);
   stderr.pipe(process.stderr, { end: false });
-  return Duplex.from({ readable: stdout, writable: stream });
+  return joinStreams(stdout, stream);
 }
 
 export async function isContainerRunning(container: Container): Promise<boolean> {

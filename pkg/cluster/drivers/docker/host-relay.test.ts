@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import path from 'node:path';
-import { Duplex, PassThrough } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { listen } from '../../../base/http/listen.ts';
 import { silentLogger } from '../../../base/log.ts';
@@ -11,6 +11,7 @@ import { connectToApiSocket } from '../../../host-network/forwarding/api-socket.
 import { clusterRequestPrefix, HostRelay, type HostOffer } from './host-relay.ts';
 import { Multiplexer } from './multiplexer.ts';
 import { relayToHost } from './relay-to-host.ts';
+import { joinStreams } from '../../../base/join-streams.ts';
 
 const cleanUps: (() => unknown)[] = [];
 afterEach(() => Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp())));
@@ -25,7 +26,7 @@ async function startHost() {
   const toHost = new PassThrough();
   const toContainer = new PassThrough();
   const apiPort = await serve('API server');
-  const start = jest.fn(() => Promise.resolve(Duplex.from({ readable: toHost, writable: toContainer })));
+  const start = jest.fn(() => Promise.resolve(joinStreams(toHost, toContainer)));
   const applied: HostOffer[] = [];
   const relay = new HostRelay({
     start,
@@ -35,7 +36,7 @@ async function startHost() {
   const stop = new AbortController();
   const running = relay.run(stop.signal);
   cleanUps.push(() => (stop.abort(), running));
-  return { relay, start, applied, containerLink: Duplex.from({ readable: toContainer, writable: toHost }) };
+  return { relay, start, applied, containerLink: joinStreams(toContainer, toHost) };
 }
 
 test('a container reaches the ports and clusters that the host offers now, and no others', async () => {

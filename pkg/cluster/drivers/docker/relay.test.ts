@@ -2,10 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
-import { Duplex, PassThrough } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { freePort } from '../../../base/testing/free-ports.ts';
 import { RelayClient, serveRelay } from './relay.ts';
+import { joinStreams } from '../../../base/join-streams.ts';
 
 const host = '127.0.0.1';
 const portOf = (server: { address(): unknown }): number => (server.address() as AddressInfo).port;
@@ -18,8 +19,8 @@ beforeEach(() => {
   client = new RelayClient(() => {
     const [up, down] = [new PassThrough(), new PassThrough()];
     links.push(down);
-    void serveRelay(Duplex.from({ readable: up, writable: down }).on('error', () => undefined));
-    return Promise.resolve(Duplex.from({ readable: down, writable: up }));
+    void serveRelay(joinStreams(up, down).on('error', () => undefined));
+    return Promise.resolve(joinStreams(down, up));
   });
   opened = [client];
 });

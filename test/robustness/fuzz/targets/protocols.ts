@@ -19,7 +19,7 @@ import { pick } from '../mutate.ts';
 import { chunksOf, rejection, type Target } from '../target.ts';
 
 const fromHex = (hex: string): Buffer => Buffer.from(hex, 'hex');
-const nextTurn = (): Promise<void> => new Promise(setImmediate);
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** What a parser passes on may be kept, so it must not hold a much larger buffer. */
 function assertCompact(bytes: Buffer): void {
