@@ -51,7 +51,13 @@ jest.doMock(
     },
 );
 jest.doMock('../../pkg/client/connect-client.ts', () => ({
-  connectClient: () => ({ raw: respondAsApiServer, patch: async () => ({}), watch: () => [], close: () => undefined }),
+  connectClient: () => ({
+    raw: respondAsApiServer,
+    list: async () => ({ items: [] }),
+    patch: async () => ({}),
+    watch: () => [],
+    close: () => undefined,
+  }),
 }));
 replaceExports('client/check-downgrade', { checkDowngrade: async () => record('[api] check the stored objects') });
 replaceExports('host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });

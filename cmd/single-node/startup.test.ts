@@ -15,6 +15,10 @@ function asyncPart(name: string, members?: object): (...args: unknown[]) => Prom
   return async (...args) => recordingPart(name, members)(...args);
 }
 
+function partWithoutFindings(name: string): (...args: unknown[]) => Promise<readonly string[]> {
+  return (...args) => asyncPart(name)(...args).then(() => []);
+}
+
 /** Everything that the node waits for is ready when it is asked for again. */
 function isReady(url: string): boolean {
   const wasAskedFor = askedFor.has(url);
@@ -92,6 +96,7 @@ replaceParts({
   },
   'cluster/modes/quick/node/add-ons': {
     createMetricsServer: {},
+    ensureCurrentAddOns: partWithoutFindings('ensureCurrentAddOns'),
     ingressInstaller: { name: 'ingress installer' },
   },
   'cluster/modes/quick/container/prepare-container': { prepareContainer: {} },
@@ -106,7 +111,7 @@ replaceParts({
       handlers = ready;
     },
   },
-  'snapshot/node/expected-workloads': { waitForExpected: {} },
+  'snapshot/node/expected-workloads': { waitForExpected: partWithoutFindings('waitForExpected') },
   'snapshot/node/state-writer': { StateWriter: { write: asyncPart('write the state') }, reserveRevisions: {} },
   'snapshot/node/open-node': {
     openNode: { ...saved, keys: savedKeys },

@@ -53,7 +53,7 @@ export async function warmUp(): Promise<void> {
   const client = connectClient(parseKubeconfig(kubeconfig, { file: 'warm-up' }), deps);
   try {
     await nodeKubeconfig(identity, controlPlane.url, 'node');
-    await grantNodeNetwork(client);
+    await grantNodeNetwork(client, controlPlane.kubernetesVersion);
     await createMetricsServer(client, controlPlane.kubernetesVersion);
     await client.raw('GET', '/apis');
     await runWorkload(client, deps);

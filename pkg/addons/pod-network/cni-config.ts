@@ -64,7 +64,19 @@ function routed(plugin: JsonObject): JsonObject {
 /** Whether this configuration still connects pods to the bridge. */
 export function usesBridge(text: string): boolean {
   const plugins = jsonObjects(parseJsonObject(text)?.['plugins']);
+  // With both plugins, no pod can start.
+  if (plugins.some(isRoutedPlugin)) return false;
   return plugins.some((plugin) => plugin['type'] === 'bridge' && plugin['bridge'] === formerBridge);
+}
+
+function isRoutedPlugin(plugin: JsonObject): boolean {
+  return plugin['type'] === 'ptp';
+}
+
+/** A second one fails for every pod, because the pod has its address already. */
+function withOneRoutedPlugin(plugins: readonly JsonObject[]): JsonObject[] {
+  const first = plugins.findIndex(isRoutedPlugin);
+  return plugins.filter((plugin, index) => index === first || !isRoutedPlugin(plugin));
 }
 
 export const hasGate = (text: string): boolean => text.includes(gateFile);
@@ -75,7 +87,7 @@ export const hasGate = (text: string): boolean => text.includes(gateFile);
  */
 export function mergedCniConfig(own: JsonObject, currentText: string): string {
   const current = parseJsonObject(currentText) ?? {};
-  const plugins = jsonObjects(current['plugins']).map(routed);
+  const plugins = withOneRoutedPlugin(jsonObjects(current['plugins']).map(routed));
   let index = -1;
   for (const plugin of jsonObjects(own['plugins'])) {
     const found = plugins.findIndex(({ type }) => type === plugin['type']);

@@ -8,7 +8,7 @@ import { localStorageRbac, standardClass } from './local-storage.ts';
 import { localPathKey, localPathObjects } from './local-path-addon.ts';
 import { ingressObjects } from './ingress-addon.ts';
 import { addressAnnouncerObjects, hasKindAddOns, networkName, nodeNetworkObjects } from './node-daemons.ts';
-import { isClass } from './preserve-changes.ts';
+import { isClass, keepChanges } from './preserve-changes.ts';
 import { standardSnapshotClass, volumeSnapshotRbac } from './volume-snapshots.ts';
 import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
 import { snapshotDefinitions } from './snapshot-crds.ts';
@@ -90,3 +90,19 @@ export const addOns: readonly AddOn[] = [
     onDemand: 'true',
   },
 ];
+
+/** Returns the objects that an upgrade writes, or none if the add-on is not installed. */
+export async function upgradedObjects(
+  { name, workload, objects, upgrade }: AddOn,
+  session: ClusterSession,
+  node: ControlPlaneNode,
+): Promise<readonly JsonObject[]> {
+  if (upgrade !== undefined) return keepChanges(session, await upgrade(session, node));
+  const key = { namespace: 'kube-system', name: workload?.(node) ?? name };
+  const installed = (await session.find(deployments, key)) ?? (await session.find(daemonSets, key));
+  // The user's own workload can have the same name.
+  if (installed?.spec.template.spec?.containers[0]?.image?.includes('coxswain') !== true) return [];
+  // Do not recreate a class that the user has deleted.
+  const withoutClasses = objects(node).filter((object) => !isClass(object));
+  return keepChanges(session, withoutClasses);
+}

@@ -1,12 +1,12 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { configMaps, daemonSets, deployments, nodes, pods } from '../../client/resources.ts';
+import { configMaps, daemonSets, nodes, pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { addOns } from '../cluster/add-ons.ts';
+import { addOns, upgradedObjects } from '../cluster/add-ons.ts';
 import { bootstrapRbac, kubeadmConfigObjects, kubeletConfigObjects } from '../cluster/cluster-objects.ts';
 import { addedProxyFlags } from '../cluster/node-daemons.ts';
-import { dnsAddon, isClass, isDnsReplaced, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
+import { dnsAddon, isDnsReplaced, kubeProxyAddon } from '../cluster/preserve-changes.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
@@ -173,30 +173,16 @@ const addon: UpgradePhase = {
         printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
-    ...addOns.map(({ name, workload, objects, upgrade }) => ({
-      name,
-      description: `Upgrade ${name} if it is installed`,
+    ...addOns.map((addOn) => ({
+      name: addOn.name,
+      description: `Upgrade ${addOn.name} if it is installed`,
       run: async (context: UpgradeContext) => {
         const { session, node, printLine } = context;
         if (!(await mayUpgradeAddOns(context))) return;
-        if (upgrade !== undefined) {
-          const installed = await upgrade(session, node);
-          if (installed.length === 0) return;
-          await session.apply(await keepChanges(session, installed));
-          printLine(`[addons] Applied addon: ${name}`);
-          return;
-        }
-        const key = { namespace: 'kube-system', name: workload?.(node) ?? name };
-        const found = await Promise.all([session.find(deployments, key), session.find(daemonSets, key)]);
-        if (found.every((object) => object === undefined)) return;
-        // Do not recreate a class that the user has deleted.
-        await session.apply(
-          await keepChanges(
-            session,
-            objects(node).filter((object) => !isClass(object)),
-          ),
-        );
-        printLine(`[addons] Applied addon: ${name}`);
+        const objects = await upgradedObjects(addOn, session, node);
+        if (objects.length === 0) return;
+        await session.apply(objects);
+        printLine(`[addons] Applied addon: ${addOn.name}`);
       },
     })),
   ],

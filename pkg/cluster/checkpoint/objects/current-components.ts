@@ -9,7 +9,7 @@ import { isPlaceholder } from '../../../api/placeholders.ts';
 import { jsonObjects, type JsonObject, textOrEmpty } from '../../../base/json.ts';
 import type { Deployment } from '../../../generated/types/apps-v1.ts';
 import { metricsWorkload } from '../../../kubeadm/cluster/metrics-addon.ts';
-import { buildSuffix } from '../../../kubeadm/config/constants.ts';
+import { isOfOtherBuild, isOfThisBuild, withThisBuild } from '../../../kubeadm/plan/image-builds.ts';
 import { collections, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
 
 const addOnWorkloads = [
@@ -27,24 +27,8 @@ const upgradedKeys = [
   /^configmaps\/kube-system\/(kubeadm-config|kubelet-config|node-network|kindnet|address-announcer)$/,
 ];
 
-/** An image of Coxswain, without the hash of its build. A user can give an add-on another project's image. */
-const ownImage = /(\/(?:coxswain|coxswain-ingress|coredns):[\w.]+)-[0-9a-f]{10}\b/g;
-
-/** Returns the object with the images of this build, also in its commands. */
-function withCurrentImages<T>(object: T): T {
-  return JSON.parse(JSON.stringify(object).replace(ownImage, `$1${buildSuffix}`)) as T;
-}
-
 function templateImage(workload: StoreEntry | undefined): string {
   return typedObject<Deployment>(workload)?.spec.template.spec?.containers[0]?.image ?? '';
-}
-
-function isFormerImage(image: string): boolean {
-  return withCurrentImages(image) !== image;
-}
-
-function isCurrentImage(image: string): boolean {
-  return image.search(ownImage) >= 0 && !isFormerImage(image);
 }
 
 /** Returns the ReplicaSets, revisions and pods of a workload. */
@@ -61,7 +45,7 @@ function listDependents(owner: StoreEntry, entries: StoreEntries): readonly Stor
 /** A rollout that is under way still has such pods, and ReplicaSets that would create them again. */
 function runsFormerBuild({ object }: StoreEntry): boolean {
   const podSpec = at(object, 'spec', 'template', 'spec') ?? at(object, 'spec');
-  return jsonObjects(at(podSpec, 'containers')).some(({ image }) => isFormerImage(textOrEmpty(image)));
+  return jsonObjects(at(podSpec, 'containers')).some(({ image }) => isOfOtherBuild(textOrEmpty(image)));
 }
 
 function withSavedReplicas(live: Deployment, saved: Deployment): Deployment {
@@ -80,9 +64,10 @@ function withSavedReplicas(live: Deployment, saved: Deployment): Deployment {
 function currentWorkload(saved: StoreEntry, liveEntries: StoreEntries): readonly StoreEntry[] {
   const savedWorkload = saved.object as Deployment;
   const live = liveEntries.get(saved.key);
-  if (live === undefined || !isCurrentImage(templateImage(live))) {
+  if (live === undefined || !isOfThisBuild(templateImage(live))) {
     // A test has deleted or replaced the add-on. Its controller creates the pods.
-    return [saved.withObject({ ...withCurrentImages(savedWorkload), status: {} } as JsonObject)];
+    const restored = JSON.parse(withThisBuild(JSON.stringify(savedWorkload))) as JsonObject;
+    return [saved.withObject({ ...restored, status: {} })];
   }
   const workload = live.withObject(withSavedReplicas(live.object as Deployment, savedWorkload) as JsonObject);
   return [workload, ...listDependents(live, liveEntries).filter((entry) => !runsFormerBuild(entry))];
@@ -129,7 +114,7 @@ export function withCurrentComponents(saved: StoreEntries, live: StoreEntries): 
     for (const entry of listMetricsServer(live)) entries.set(entry.key, saved.get(entry.key) ?? entry);
   }
   for (const workload of addOnWorkloads.flatMap((key) => saved.get(key) ?? [])) {
-    if (!isFormerImage(templateImage(workload))) continue;
+    if (!isOfOtherBuild(templateImage(workload))) continue;
     for (const { key } of listDependents(workload, saved)) entries.delete(key);
     for (const entry of currentWorkload(workload, live)) entries.set(entry.key, entry);
   }

@@ -18,7 +18,7 @@ export function quickMode(driver: QuickDriver): ClusterMode {
     runningVersion: async () => driver.quickVersion,
     startingVersion: () => driver.quickVersion,
     applyVersion: (options, nodes, step, record) => changeQuickVersion({ ...options, driver }, nodes, step, record),
-    // The process that a node boots has all components.
+    // The process that a node boots has all components, and upgrades the add-ons itself.
     runsOtherBuild: async () => false,
     upgradeComponents: async () => undefined,
   };

@@ -3,7 +3,8 @@ import type { KubeadmPatch } from '../../../cluster-model/config/component-setti
 import { sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
-import { waitForClusterNodes } from '../../readiness/admin-client.ts';
+import { connectAdmin, waitForClusterNodes } from '../../readiness/admin-client.ts';
+import { waitForAddOnRollouts } from '../../readiness/wait-for-add-ons.ts';
 import { type BringUpOptions, installsPodNetwork } from '../bootstrap.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
@@ -39,6 +40,9 @@ export async function upgradeNodes(options: BringUpOptions, nodes: readonly Clus
         await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
       },
     );
+  const client = connectAdmin(options);
+  const rollouts = await waitForAddOnRollouts(client, options.clock).finally(() => client.close());
+  if (rollouts.length > 0) options.progress.note(`Warning: these add-ons are still starting: ${rollouts.join(', ')}`);
 }
 
 /** Reports whether the API server's static pod has the image of another build. Their tags end with their hashes. */

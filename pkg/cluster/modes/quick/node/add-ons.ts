@@ -1,6 +1,8 @@
 /** The add-ons of a quick cluster that run as pods. Both start on their first use. */
 import { isOtherClass, servingClass } from '../../../../api/ingress-classes.ts';
 import { metricsResources } from '../../../../api/metrics-resources.ts';
+import { errorMessage } from '../../../../base/errors.ts';
+import type { JsonObject } from '../../../../base/json.ts';
 import type { KubernetesVersion } from '../../../../base/kubernetes-version.ts';
 import { runServices, type Runnable } from '../../../../base/lifecycle.ts';
 import { WorkQueue } from '../../../../base/workqueue.ts';
@@ -11,15 +13,40 @@ import { ingressObjects } from '../../../../kubeadm/cluster/ingress-addon.ts';
 import { metricsServerObjects } from '../../../../kubeadm/cluster/metrics-addon.ts';
 import { waitingForFirstUse } from '../../../../kubeadm/cluster/on-demand.ts';
 import { isClass } from '../../../../kubeadm/cluster/preserve-changes.ts';
+import { componentImage } from '../../../../kubeadm/config/constants.ts';
 import { completeCluster } from '../../../../kubeadm/config/defaults.ts';
 import { ensure } from '../../../../kubeadm/connections/api.ts';
+import { waitForAddOnRollouts } from '../../../readiness/wait-for-add-ons.ts';
+import { readRecordedBuild } from './node-credentials.ts';
+import type { AddOnUpgrade } from './upgrade-add-ons.ts';
 
 /** Clients discover the metrics API before they use it, so its objects must exist from the start. */
+export function metricsServerOnDemand(kubernetesVersion: KubernetesVersion): readonly JsonObject[] {
+  return metricsServerObjects({ cluster: completeCluster({ kubernetesVersion }) }).map((object) =>
+    object['kind'] === 'Deployment' ? waitingForFirstUse(object, JSON.stringify(metricsResources)) : object,
+  );
+}
+
 export async function createMetricsServer(client: ApiClient, kubernetesVersion: KubernetesVersion): Promise<void> {
-  for (const object of metricsServerObjects({ cluster: completeCluster({ kubernetesVersion }) })) {
-    const isWorkload = object['kind'] === 'Deployment';
-    await ensure(client, isWorkload ? waitingForFirstUse(object, JSON.stringify(metricsResources)) : object);
+  for (const object of metricsServerOnDemand(kubernetesVersion)) await ensure(client, object);
+}
+
+/** Upgrades the add-ons of a saved cluster, unless they are this build's. Returns those that are not ready afterwards. */
+export async function ensureCurrentAddOns(
+  client: ApiClient,
+  target: Pick<AddOnUpgrade, 'kubeconfig' | 'kubernetesVersion' | 'clock'>,
+): Promise<readonly string[]> {
+  const formerBuild = await readRecordedBuild(client);
+  if (formerBuild === componentImage(target.kubernetesVersion)) return [];
+  // Loaded on demand: it imports the CRDs of all add-ons.
+  const { upgradeAddOns } = await import('./upgrade-add-ons.ts');
+  try {
+    await upgradeAddOns({ ...target, formerBuild, metricsServer: metricsServerOnDemand(target.kubernetesVersion) });
+  } catch (err) {
+    // The user needs a running cluster to remove the cause, and the next start tries again.
+    return [`the add-ons (${errorMessage(err)})`];
   }
+  return waitForAddOnRollouts(client, target.clock);
 }
 
 /** Installs the ingress controller for the first Ingress that no other controller serves. */

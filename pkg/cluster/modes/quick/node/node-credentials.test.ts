@@ -41,11 +41,7 @@ afterAll(async () => {
 });
 
 test('each component of a node has only its own permissions', async () => {
-  await grantNodeNetwork(admin);
-  // A restored cluster can have a role with fewer rules.
-  const name = 'system:node-network';
-  await admin.raw('PUT', `/apis/rbac.authorization.k8s.io/v1/clusterroles/${name}`, { metadata: { name }, rules: [] });
-  await grantNodeNetwork(admin);
+  await grantNodeNetwork(admin, '1.38');
   const joined = path.join(root, 'node.conf');
   writeFileSync(joined, await nodeKubeconfig(identity, plane.url, 'w1'));
   const files = await splitKubeconfig(joined, new NodeFiles(root));

@@ -1,8 +1,14 @@
 import { readFile } from 'node:fs/promises';
+import type { JsonObject } from '../../../../base/json.ts';
+import type { KubernetesVersion } from '../../../../base/kubernetes-version.ts';
 import type { ApiClient } from '../../../../client/api-client.ts';
+import { readOrUndefined } from '../../../../client/client-error.ts';
+import { clusterRoles } from '../../../../client/resources.ts';
 import type { Identity } from '../../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../../kubeadm/cluster/node-daemons.ts';
-import { kubeadmPaths } from '../../../../kubeadm/config/constants.ts';
+import { bindingObject, rbacGroup, roleObject } from '../../../../kubeadm/cluster/rbac-objects.ts';
+import { componentImage, kubeadmPaths } from '../../../../kubeadm/config/constants.ts';
+import { ensure } from '../../../../kubeadm/connections/api.ts';
 import { NodeFiles } from '../../../../kubeadm/node/files.ts';
 import type { KeyPair } from '../../../../pki/certificates.ts';
 
@@ -15,6 +21,7 @@ const files: NodeKubeconfigs = {
   'node-network': '/etc/kubernetes/node-network.conf',
 };
 const networkUser = 'system:node-network';
+const buildAnnotation = 'coxswain.local/add-ons';
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /**
@@ -61,21 +68,25 @@ export async function splitKubeconfig(file: string, disk = new NodeFiles()): Pro
 }
 
 /**
- * Creates the RBAC role of node-network, or updates that of a restored cluster. The other roles are built in.
+ * Returns the role of node-network and its binding. The other components' roles are built in. With a version, the role
+ * also records that all add-ons are those of this build.
  */
-export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<void> {
-  const apiGroup = 'rbac.authorization.k8s.io';
+export function nodeNetworkRbac(kubernetesVersion?: KubernetesVersion): readonly JsonObject[] {
   const metadata = { name: networkUser };
-  const objects = {
-    clusterroles: { metadata, rules: nodeNetworkRules },
-    clusterrolebindings: {
-      metadata,
-      roleRef: { apiGroup, kind: 'ClusterRole', name: networkUser },
-      subjects: [{ apiGroup, kind: 'User', name: networkUser }],
-    },
-  };
-  for (const [resource, object] of Object.entries(objects))
-    await client.raw('PUT', `/apis/${apiGroup}/v1/${resource}/${networkUser}`, object);
+  const annotations = kubernetesVersion && { [buildAnnotation]: componentImage(kubernetesVersion) };
+  return [
+    roleObject({ ...metadata, annotations }, nodeNetworkRules),
+    bindingObject(metadata, networkUser, [{ apiGroup: rbacGroup, kind: 'User', name: networkUser }]),
+  ];
+}
+
+export async function grantNodeNetwork(client: ApiClient, kubernetesVersion: KubernetesVersion): Promise<void> {
+  for (const object of nodeNetworkRbac(kubernetesVersion)) await ensure(client, object);
+}
+
+export async function readRecordedBuild(client: ApiClient): Promise<string | undefined> {
+  const role = await readOrUndefined(client.get(clusterRoles, { name: networkUser }));
+  return role?.metadata.annotations?.[buildAnnotation];
 }
 
 /** Returns the CA that `coxswain reset` has left on the node, if there is one. */

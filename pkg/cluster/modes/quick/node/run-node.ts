@@ -25,7 +25,7 @@ import { NodeFiles } from '../../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../../kubeadm/config/constants.ts';
 import { listUsersWith } from '../../../../host-network/uplink/image-host.ts';
 import { containerPortForwarder } from '../container/container-balancers.ts';
-import { createMetricsServer, ingressInstaller } from './add-ons.ts';
+import { createMetricsServer, ensureCurrentAddOns, ingressInstaller } from './add-ons.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, extraHostEntries } from './dns.ts';
@@ -84,6 +84,7 @@ async function createInitialObjects(client: ApiClient, address: string, options:
   await Promise.all([
     ...dnsObjects(address, ranges.services[0]).map(([path, object]) => client.raw('POST', path, object)),
     client.raw('POST', '/apis/storage.k8s.io/v1/storageclasses', standardClass),
+    grantNodeNetwork(client, options.kubernetesVersion),
     ...(addresses === undefined ? [] : [createBalancerPool(client, addresses)]),
   ]);
 }
@@ -200,8 +201,9 @@ export async function runFirstNode(
     writeCorefile(files, address, isContainer),
     // A restored cluster already has these objects.
     saved === undefined ? createInitialObjects(client, address, options) : undefined,
-    grantNodeNetwork(client),
   ]);
+  const addOnTarget = { kubeconfig: internalKubeconfig, kubernetesVersion, clock };
+  const addOns = saved === undefined ? undefined : awaitedLater(ensureCurrentAddOns(client, addOnTarget));
   const parts = {
     node: nodeName,
     kubernetesVersion,
@@ -238,7 +240,8 @@ export async function runFirstNode(
     const metricsServer = saved === undefined ? createMetricsServer(client, kubernetesVersion) : undefined;
     await Promise.all([adminConf, metricsServer, waitUntilUsable(client, nodeName, { ...deps, signal })]);
     await (disks ?? images.start());
-    const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
+    const unreadyWorkloads = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
+    const notReady = [...unreadyWorkloads, ...((await addOns) ?? [])];
     if (balancerAddresses !== undefined) {
       if (isContainer && saved !== undefined) await addMissingBalancerPool(client, balancerAddresses, logger);
       await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
