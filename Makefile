@@ -13,7 +13,7 @@ SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css
   ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs deploy/scripts/*.sh)
 COXSWAIN := node dist/coxswain/start.cjs
 # After a build, tests start its commands instead of bundling the sources again.
-RUN_TESTS = COXSWAIN_TEST_BUILD=1 node --import tsx test/support/runner/main.ts --install $(call switch_flag,STRICT,strict)
+RUN_TESTS = COXSWAIN_TEST_BUILD=1 node test/support/runner/main.ts --install $(call switch_flag,STRICT,strict)
 
 # docs/reference/configuration.md lists the variables of the cluster targets.
 value_flag = $(if $($(1)),--$(2)=$($(1)))
@@ -97,7 +97,7 @@ images: dist/coxswain.cjs ## Build the node images, with BusyBox compiled from s
 	@COXSWAIN_BUSYBOX=source $(COXSWAIN) internal build-images
 
 playground-site: node_modules ## Build the playground as a static site into dist/site
-	@npx tsx deploy/build/build-site.ts
+	@node deploy/build/build-site.ts
 
 package: build playground-site ## Build the Debian package, the archives and the node image into dist/package (RELEASE=1, FAST=1)
 	@deploy/package/build-all.sh $(call switch_flag,RELEASE,release) $(call switch_flag,FAST,fast)
@@ -110,8 +110,8 @@ rehearse-release: node_modules ## Release VERSION in a temporary clone, publish 
 	@test/platforms/release/rehearse.sh $(VERSION)
 
 generate: node_modules ## Generate types, codecs and descriptors from proto/, and the playground's deferred modules
-	@npx tsx proto/generator/main.ts
-	@npx tsx test/integration/playground/record-startup.ts
+	@node proto/generator/main.ts
+	@node test/integration/playground/record-startup.ts
 
 clean: ## Remove build output; the cluster is kept
 	@rm -rf dist .cache
@@ -135,18 +135,17 @@ test-all: build ## Run all stages with fixed inputs, except those that have pass
 	@$(RUN_TESTS) --resume all
 
 conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (SUITE=kind, FOCUS, SKIP, LABELS, IMAGES, KUBERNETES_VERSION)
-	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
-	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/upstream/conformance/main.ts
+	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node test/upstream/conformance/main.ts
 
 differential: node_modules ## Compare generated requests with upstream's API server (KUBERNETES_VERSION, SEED, REQUESTS, HISTORIES, MINUTES, ONLY, MANIFESTS, REPLAY)
 	@$(if $(KUBE_APISERVER_BIN),,test/integration/clients/fetch-client-go.sh)
-	@exec node --import tsx test/upstream/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) $(VERSION_FLAG) \
+	@exec node test/upstream/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) $(VERSION_FLAG) \
 	  $(call value_flag,REQUESTS,requests) $(call value_flag,ONLY,only) $(call value_flag,MANIFESTS,manifests) \
 	  $(call value_flag,MINUTES,minutes) $(call value_flag,REPLAY,replay) $(call value_flag,HISTORIES,histories)
 
 ecosystem: node_modules dist/coxswain.cjs ## Install and use third-party projects, each on a new cluster (PROJECTS, IMAGES, MANIFESTS, CREATE_FLAGS)
 	@deploy/fetch-clients.sh
-	@exec node --import tsx test/upstream/ecosystem/main.ts
+	@exec node test/upstream/ecosystem/main.ts
 
 vagrant-test: dist/coxswain.cjs ## Test the Vagrantfile in emulated virtual machines (needs root)
 	@apt-get -q install -y --no-install-recommends vagrant vagrant-libvirt libvirt-daemon-system \

@@ -113,7 +113,7 @@ if [ "$(uname -s)" = Linux ]; then install_packages "${needed[@]}" "${optional[@
 if [ "$scope" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   deploy/fetch-clients.sh
-  node --import tsx test/support/fetch-etcd.ts
+  node test/support/fetch-etcd.ts
   # Ubuntu does not package kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
     [ "$(id -u)" = 0 ] || { needs_root kubectl; exit; }

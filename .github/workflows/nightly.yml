@@ -103,7 +103,7 @@ jobs:
       - run: npm ci
       # Debian updates a pinned package in most weeks, and that is no fault of the commit.
       - run: |
-          if ! npx tsx deploy/images/list-packages.ts --check > outdated.txt; then
+          if ! node deploy/images/list-packages.ts --check > outdated.txt; then
             grep . outdated.txt # A check that failed for another reason lists nothing.
             echo '::warning::Debian has updated pinned packages'
           fi

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
-import { version as coxswainVersion } from '../../package.json';
 import { type OptionTable, OptionError, type Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion, supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 import { allFaults, type CheckOptions, defaultFaults } from '../../pkg/check-operator/check-options.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const checkOperatorOptions: OptionTable = {
   name: 'coxswain check-operator',

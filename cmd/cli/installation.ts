@@ -1,6 +1,5 @@
 /** Commands that report on the host and the installation. */
 import { advice, type Advice, coxswain, formatAdvice } from '../../pkg/base/advice.ts';
-import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/builder/store/store-pool.ts';
@@ -16,6 +15,7 @@ import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.t
 import { automaticDrivers, bestDriver, checkDriverAndLimits, driverTitle } from '../../pkg/cluster/drivers/drivers.ts';
 import { treeStore } from '../../pkg/cluster-model/state/layout.ts';
 import { pruneSharedTrees } from '../../pkg/rootfs/shared-cache.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;

@@ -1,6 +1,6 @@
-import { version as coxswainVersion } from '../../package.json';
 import type { OptionTable } from '../../pkg/base/options.ts';
 import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const controlPlaneOptions: OptionTable = {
   name: 'coxswain control-plane',

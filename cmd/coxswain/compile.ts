@@ -24,10 +24,10 @@ function trainingFlags(name: string): readonly string[] {
 const [name = '', ...flags] = process.argv.slice(2);
 process.argv = [
   process.execPath,
-  path.join(__dirname, '../coxswain.cjs'),
+  path.join(import.meta.dirname, '../coxswain.cjs'),
   name,
   ...(flags.length > 0 ? flags : trainingFlags(name)),
 ];
-const program = compileBundle(path.join(__dirname, `${name}.cjs`), { eager: eagerPrograms.has(name) });
+const program = compileBundle(path.join(import.meta.dirname, `${name}.cjs`), { eager: eagerPrograms.has(name) });
 process.on('exit', () => program.writeCache());
 program.run();

@@ -13,9 +13,12 @@ import { runBundle } from './run-bundle.ts';
  */
 const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withEntryPoint(process.argv.splice(2)));
-const bundle = path.join(__dirname, '../coxswain.cjs');
+const bundle = path.join(import.meta.dirname, '../coxswain.cjs');
 const isService = process.argv[2] === 'internal' && ['forward', 'uplink'].includes(process.argv[3] ?? '');
-const program = path.join(__dirname, `${isService ? 'cluster-services' : path.basename(process.argv[2] ?? '')}.cjs`);
+const program = path.join(
+  import.meta.dirname,
+  `${isService ? 'cluster-services' : path.basename(process.argv[2] ?? '')}.cjs`,
+);
 // Sets the process name that pgrep and top show. The command line is unchanged.
 try {
   writeFileSync('/proc/self/comm', process.argv[2] === 'cli' ? 'coxswain' : path.basename(process.argv[2] ?? ''));
@@ -27,5 +30,5 @@ process.argv[1] = bundle;
 const hasOwnBundle = existsSync(program) && !['compile', 'listen'].includes(path.parse(program).name);
 // Only the complete bundle has a source map.
 if (hasOwnBundle && !process.sourceMapsEnabled) runBundle(program);
-else createRequire(__filename)(bundle);
+else createRequire(import.meta.filename)(bundle);
 afterLoading(process.argv[2], restoreHeapFlags);

@@ -4,7 +4,6 @@ import { existsSync, statSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { version as coxswainVersion } from '../../package.json';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -17,6 +16,7 @@ import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend
 import { dashboardUrl } from '../../pkg/dashboard/server/dashboard-url.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 import { RecordingBackend } from '../../pkg/dashboard/server/recording-backend.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const optionRows: readonly OptionRow[] = [
   {
@@ -76,9 +76,9 @@ export async function main(argv: readonly string[]): Promise<void> {
   const [file] = options.args;
   if (file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new OptionError(`recording ${file} not found`);
-  const files = loadDashboardFiles(__dirname);
+  const files = loadDashboardFiles(import.meta.dirname);
   if (files === undefined)
-    throw new Error(`this installation has no dashboard in ${__dirname}; install Coxswain again`);
+    throw new Error(`this installation has no dashboard in ${import.meta.dirname}; install Coxswain again`);
   const recorded = file === undefined ? undefined : new RecordingBackend(path.resolve(file));
   const backend = recorded ?? clusterOf(options);
   const socket = await listenAt(options.int('port'));

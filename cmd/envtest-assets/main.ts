@@ -9,7 +9,10 @@ import { envtestAssetsOptions } from './options.ts';
 
 /** Prefers start.cjs, which loads a single component and starts faster than the combined bundle. */
 function startFile(): string {
-  const candidates = [path.join(__dirname, 'start.cjs'), path.join(__dirname, 'coxswain', 'start.cjs')];
+  const candidates = [
+    path.join(import.meta.dirname, 'start.cjs'),
+    path.join(import.meta.dirname, 'coxswain', 'start.cjs'),
+  ];
   return candidates.find((file) => existsSync(file)) ?? path.resolve(process.argv[1] ?? '');
 }
 

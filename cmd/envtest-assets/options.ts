@@ -1,7 +1,7 @@
-import { version as coxswainVersion } from '../../package.json';
 import type { OptionTable } from '../../pkg/base/options.ts';
 import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 import { controllersVariable } from '../../pkg/embedded/envtest/asset-scripts.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const envtestAssetsOptions: OptionTable = {
   name: 'coxswain envtest-assets',

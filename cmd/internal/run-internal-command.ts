@@ -1,7 +1,7 @@
-import { version } from '../../package.json';
 import { type Options, parseOptions } from '../../pkg/base/options.ts';
 import { reportingClusterErrors } from '../cli/cluster-errors.ts';
 import { internalFlags } from './internal-flags.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export async function runInternalCommand(
   command: (options: Options) => Promise<void>,
@@ -9,7 +9,7 @@ export async function runInternalCommand(
 ): Promise<void> {
   const description = 'Runs a process that a cluster starts itself.';
   const options = parseOptions(
-    { name: 'coxswain internal', version, description, rows: internalFlags, argumentsMax: Infinity },
+    { name: 'coxswain internal', version: coxswainVersion, description, rows: internalFlags, argumentsMax: Infinity },
     argv,
   );
   process.umask(0o022);

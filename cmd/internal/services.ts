@@ -76,7 +76,7 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
 
 /** `fd` is a socket that listens in the host's network namespace, while this process runs in the cluster's. */
 function dashboardServers(options: Options, fd: number): readonly Runnable[] {
-  const [tokenFile, files] = [options.optional('page-file'), findDashboardBundle(__dirname)];
+  const [tokenFile, files] = [options.optional('page-file'), findDashboardBundle(import.meta.dirname)];
   if (tokenFile === undefined || files === undefined) return [];
   const backend = new KubeconfigBackend(options.required('kubeconfig'), undefined, new SystemClock());
   const { token } = JSON.parse(readFileSync(tokenFile, 'utf8')) as DashboardState;

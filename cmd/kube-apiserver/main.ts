@@ -96,7 +96,7 @@ async function readConfig(options: Options, nowMs: number): Promise<ApiServerCon
       ...(await etcdTls(options)),
     },
     ...(await proxyClient(options)),
-    ...present({ publicHandler: loadDashboardFiles(__dirname) }),
+    ...present({ publicHandler: loadDashboardFiles(import.meta.dirname) }),
     serving: { ...shared.serving, ...pair },
     serviceAccount: {
       ...shared.serviceAccount,

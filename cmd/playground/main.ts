@@ -25,10 +25,10 @@ async function listen(wanted: number | undefined): Promise<Server> {
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(playgroundOptions, argv);
-  const site = findSite(__dirname);
+  const site = findSite(import.meta.dirname);
   if (site === undefined)
     throw new Error(
-      `playground files not found in ${__dirname}; in a source checkout, run "make playground", which builds them`,
+      `playground files not found in ${import.meta.dirname}; in a source checkout, run "make playground", which builds them`,
     );
   const given = options.optional('port');
   const socket = await listen(given === undefined ? undefined : options.int('port'));

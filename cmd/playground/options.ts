@@ -1,5 +1,5 @@
-import { version as coxswainVersion } from '../../package.json';
 import type { OptionTable } from '../../pkg/base/options.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 /** Browser storage is per origin, port included. A fixed default port restores the cluster of the last visit. */
 export const usualPort = 8136;

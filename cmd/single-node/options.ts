@@ -1,4 +1,3 @@
-import { version as coxswainVersion } from '../../package.json';
 import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 import type { Options, OptionTable } from '../../pkg/base/options.ts';
 import {
@@ -9,6 +8,7 @@ import {
 } from '../../pkg/cluster-model/config/address-ranges.ts';
 import { type ComponentArg, fastTimersArgs } from '../../pkg/cluster-model/config/component-settings.ts';
 import { defaultNodeName } from '../../pkg/cluster-model/config/quick-node.ts';
+import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const apiPort = 6443;
 

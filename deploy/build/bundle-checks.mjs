@@ -34,14 +34,16 @@ function importErrors(file, { path: name, kind, external }) {
   if (!external) return [];
   // A script from V8's code cache has no loader of ES modules.
   if (kind === 'dynamic-import') {
-    return [`${file}: import('${name}') cannot run in a bundle; use a static import, or require('${name}')`];
+    return [`${file}: import('${name}') cannot run in a bundle; use a static import, or process.getBuiltinModule`];
   }
   return [];
 }
 
 function locationErrors(file, root) {
   if (!file.endsWith('.ts') || file.includes('node_modules/') || locationAwareSources.has(file)) return [];
-  const name = /\b(__dirname|__filename|createRequire)\b/.exec(readFileSync(path.resolve(root, file), 'utf8'))?.[0];
+  const name = /\b(__dirname|__filename|import\.meta\.(dir|file)name|createRequire)\b/.exec(
+    readFileSync(path.resolve(root, file), 'utf8'),
+  )?.[0];
   if (name === undefined) return [];
   return [
     `${file}: in a bundle, ${name} finds neither sources nor packages; import what you need, or list this file in ` +

@@ -13,7 +13,7 @@ function sourceFiles(directory) {
     const file = `${directory}/${entry.name}`;
     if (entry.name.startsWith('.')) return [];
     if (entry.isDirectory()) return sourceFiles(file);
-    const isSource = /\.(tsx?|css|html|mjs|sh)$/.test(file) && !/\.test\.tsx?$/.test(file);
+    const isSource = /\.(tsx?|css|html|[cm]js|sh)$/.test(file) && !/\.test\.tsx?$/.test(file);
     return entry.isFile() && isSource ? [file] : [];
   });
 }

@@ -27,7 +27,7 @@ fi
 # Without this download, the Debian package would get an older kubectl.
 if $is_release; then deploy/fetch-clients.sh; fi
 deploy/package/build-package.sh .coxswain/cache $bundle $out
-node_archive=$(npx tsx deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${compression[@]}" | tail -1)
+node_archive=$(node deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${compression[@]}" | tail -1)
 echo "$node_archive"
 deploy/package/build-node-image.sh .coxswain $bundle $out
 archive=$(node deploy/package/pack-archive.mjs $out)
@@ -36,4 +36,4 @@ deploy/package/build-standalone.sh "$archive" "$node_archive" $out .coxswain/cac
   status=$?
   if [ $status != 77 ] || $is_release; then exit $status; fi
 }
-if $is_release; then npx tsx deploy/package/publish-npm.ts $out --check; fi
+if $is_release; then node deploy/package/publish-npm.ts $out --check; fi

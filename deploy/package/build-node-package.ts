@@ -1,4 +1,4 @@
-// npx tsx deploy/package/build-node-package.ts CACHE BUNDLE OUT [--fast]
+// node deploy/package/build-node-package.ts CACHE BUNDLE OUT [--fast]
 //
 // Writes OUT/coxswain-node-linux-ARCH-VERSION.tgz and prints its path. This npm package holds what
 // "coxswain internal build-images" has built in CACHE, and pkg/rootfs/node-package.ts describes its files. With --fast,
@@ -91,7 +91,9 @@ async function writeContents(cache: string, bundle: string, work: string): Promi
 }
 
 async function buildPackage(cache: string, bundle: string, out: string): Promise<string> {
-  const { version, repository } = JSON.parse(readFileSync(path.join(__dirname, '../../package.json'), 'utf8')) as {
+  const { version, repository } = JSON.parse(
+    readFileSync(path.join(import.meta.dirname, '../../package.json'), 'utf8'),
+  ) as {
     readonly version: string;
     readonly repository?: unknown;
   };

@@ -1,4 +1,4 @@
-// npx tsx deploy/package/publish-npm.ts DIRECTORY [--check]
+// node deploy/package/publish-npm.ts DIRECTORY [--check]
 //
 // Publishes the npm archives of this checkout's version in DIRECTORY to the registry that npm is configured for. It
 // checks all of them first, and with --check does nothing else. After a failure, it can be run again.
@@ -8,7 +8,7 @@ import { createReadStream, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
-import manifest from '../../package.json';
+import manifest from '../../package.json' with { type: 'json' };
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { inspectNpmArchive, type NpmArchive } from './npm-archive.ts';
 

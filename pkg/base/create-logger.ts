@@ -1,5 +1,6 @@
 import pino from 'pino';
 import type { Logger } from './log.ts';
+import { loadPinoPretty } from './load-pino-pretty.cjs';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
@@ -32,7 +33,6 @@ export function createLogger(name: string, level: LogLevel = 'info'): Logger {
   };
   if (!process.stderr.isTTY) return pino(options, pino.destination({ dest: 2, sync: true }));
   // Loaded only for a terminal: a daemon does not need the memory of a pretty-printer.
-
-  const pretty = require('pino-pretty') as (o: object) => pino.DestinationStream;
+  const pretty = loadPinoPretty();
   return pino(options, pretty({ destination: 2, colorize: true, ignore: 'pid,hostname', sync: true }));
 }

@@ -7,16 +7,17 @@ import path from 'node:path';
  * bundles are unpacked first.
  */
 export function packageDirectory(): string {
-  let directory = __dirname;
+  let directory = import.meta.dirname;
   while (!existsSync(path.join(directory, 'deploy', 'node'))) {
     const parent = path.dirname(directory);
-    if (parent === directory) throw new Error(`cannot find deploy/ above ${__dirname}; reinstall the package`);
+    if (parent === directory)
+      throw new Error(`cannot find deploy/ above ${import.meta.dirname}; reinstall the package`);
     directory = parent;
   }
   const holds = (name: string): boolean => existsSync(path.join(directory, 'dist', name));
   if (holds('coxswain.cjs') || !holds('programs.br')) return directory;
   const unpack = path.join(directory, 'deploy', 'package', 'unpack.cjs');
-  return (createRequire(__filename)(unpack) as { readonly installation: () => string }).installation();
+  return (createRequire(import.meta.filename)(unpack) as { readonly installation: () => string }).installation();
 }
 
 /** The files of Coxswain from which nodes are built. */

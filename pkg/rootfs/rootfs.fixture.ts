@@ -15,7 +15,7 @@ async function copyRootfs(fromCache: string, toCache: string): Promise<void> {
 
 /** Gives a test's state directory a root filesystem. It is built once for all tests, which may run in parallel. */
 export async function linkTestRootfs(stateDirectory: string): Promise<void> {
-  const repository = path.resolve(__dirname, '../..');
+  const repository = path.resolve(import.meta.dirname, '../..');
   const cache = path.join(repository, '.cache/test-rootfs');
   mkdirSync(cache, { recursive: true });
   const lock = spawn('flock', [path.join(cache, 'lock'), 'sh', '-c', 'echo; cat']);

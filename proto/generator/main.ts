@@ -3,7 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { generate, generatedFolders } from './generate.ts';
 
-const usage = `usage: tsx proto/generator/main.ts [--check]
+const usage = `usage: node proto/generator/main.ts [--check]
 Writes pkg/generated from proto/. With --check it writes nothing, and fails naming every file that is stale, missing or left over.
 `;
 

@@ -12,7 +12,9 @@ import { cpuSecondsOf, residentMb } from '../support/process-usage.ts';
 import { ApiConnection } from './apiserver/api.ts';
 import type { Target } from './apiserver/workloads.ts';
 
-export const bundle = path.resolve(process.env['BENCH_BUNDLE'] ?? path.join(__dirname, '../../dist/coxswain.cjs'));
+export const bundle = path.resolve(
+  process.env['BENCH_BUNDLE'] ?? path.join(import.meta.dirname, '../../dist/coxswain.cjs'),
+);
 
 /** etcd and kube-apiserver, for benchmarks of their clients. ETCD_BIN and KUBE_APISERVER_BIN select other binaries. */
 export interface ApiRig {

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { fromJSON } from '@grpc/proto-loader';
@@ -50,14 +50,13 @@ describe('generate', () => {
     const copy = temporaryDirectory('generate-');
     for (const directory of ['proto', 'pkg/base', 'pkg/generated'])
       cpSync(path.join(repoRoot, directory), path.join(copy, directory), { recursive: true });
-    writeFileSync(path.join(copy, 'package.json'), '{"type":"commonjs"}');
+    writeFileSync(path.join(copy, 'package.json'), '{"type":"module"}');
+    symlinkSync(path.join(repoRoot, 'node_modules'), path.join(copy, 'node_modules'));
     const stale = path.join(copy, 'pkg/generated/schema.ts');
     writeFileSync(stale, '// changed\n');
-    const run = spawnSync(
-      process.execPath,
-      [path.join(repoRoot, 'node_modules/tsx/dist/cli.mjs'), path.join(copy, 'proto/generator/main.ts'), '--check'],
-      { encoding: 'utf8', env: { ...process.env, NODE_PATH: path.join(repoRoot, 'node_modules') } },
-    );
+    const run = spawnSync(process.execPath, [path.join(copy, 'proto/generator/main.ts'), '--check'], {
+      encoding: 'utf8',
+    });
     expect(run.stderr).toContain('pkg/generated/schema.ts is stale');
     expect(run.status).toBe(1);
     expect(readFileSync(stale, 'utf8')).toBe('// changed\n');

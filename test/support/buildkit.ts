@@ -6,7 +6,7 @@ import { mustRun } from '../../pkg/host/run-command.ts';
 import { withClusterLock } from '../../pkg/cluster-model/state/cluster-lock.ts';
 import { isIntact } from '../../pkg/cluster-model/state/tree-contents.ts';
 
-const repository = path.resolve(__dirname, '../..');
+const repository = path.resolve(import.meta.dirname, '../..');
 
 /** Returns the directory with BuildKit, which is downloaded once for all tests. */
 export async function fetchBuildKit(): Promise<string> {

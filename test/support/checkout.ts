@@ -1,4 +1,4 @@
 import path from 'node:path';
 
-export const repository = path.resolve(__dirname, '../..');
+export const repository = path.resolve(import.meta.dirname, '../..');
 export const cli = path.join(repository, 'dist/coxswain/start.cjs');

@@ -12,7 +12,7 @@ import { prepareServices } from '../../pkg/systemd/units/boot.ts';
 function bootServices(args: readonly string[]): void {
   const units = args.flatMap((name, index) => (index % 2 === 0 ? [{ name, text: args[index + 1] ?? '' }] : []));
   const root = new NodeRoot('/proc/1/root', 'node');
-  execFileSync('bash', prepareServices(root, path.join(__dirname, 'scripts'), units));
+  execFileSync('bash', prepareServices(root, path.join(import.meta.dirname, 'scripts'), units));
 }
 
 const [command = '', ...argv] = process.argv.slice(2);

@@ -6,7 +6,7 @@ import { mustRun } from '../../pkg/host/run-command.ts';
 import { withClusterLock } from '../../pkg/cluster-model/state/cluster-lock.ts';
 import { treeHash } from './runner/tree-hash.ts';
 
-const repository = path.resolve(__dirname, '../..');
+const repository = path.resolve(import.meta.dirname, '../..');
 const cache = path.join(repository, '.cache/packed');
 
 /** Identifies the sources and their build. Without Git, it identifies this test run. */

@@ -35,7 +35,7 @@ export async function unpackPinned(group: PinnedGroup, target: string): Promise<
   await mkdir(path.dirname(target), { recursive: true });
   const work = await mkdtemp(`${target}.`);
   try {
-    const sources = packageSources(process.env, { deployDirectory: path.resolve(__dirname, '../../deploy') });
+    const sources = packageSources(process.env, { deployDirectory: path.resolve(import.meta.dirname, '../../deploy') });
     if (!(await fetchPackages(work, group, sources, () => undefined))) throw missingRelease(group.suite, sources);
     const packages = fetchedNames(work).map((name) => path.join(work, name));
     const root = path.join(work, 'root');

@@ -1,8 +1,8 @@
 // Lets shell scripts and tests in other namespaces use the sandbox of the namespaces driver. ROOT is STATE/sandbox.
 //
-//   node --import tsx test/support/sandbox.ts start ROOT | stop ROOT | sweep
-//   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP [COMMAND...] | outbound-access ROOT PID | pause ROOT
-//   node --import tsx test/support/sandbox.ts resolver ROOT PID
+//   node test/support/sandbox.ts start ROOT | stop ROOT | sweep
+//   node test/support/sandbox.ts boot-node ROOT NAME IP [COMMAND...] | outbound-access ROOT PID | pause ROOT
+//   node test/support/sandbox.ts resolver ROOT PID
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { allRanges, rangesOf } from '../../pkg/cluster-model/config/address-ranges.ts';

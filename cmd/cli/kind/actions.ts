@@ -3,7 +3,6 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { aboutCluster, advice, coxswain } from '../../../pkg/base/advice.ts';
-import { version as coxswainVersion } from '../../../package.json';
 import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
@@ -30,6 +29,7 @@ import { hiddenDocker } from './install.ts';
 import { plannedNodes } from '../../../pkg/cluster-model/settings/resolve.ts';
 import { profiles } from '../../../pkg/cluster-model/settings/profiles.ts';
 import { createAndReport } from '../create.ts';
+import { coxswainVersion } from '../../../pkg/base/coxswain-version.ts';
 
 /** The release of kind whose command line and config file are accepted. */
 export const kindVersion = '0.33.0';

@@ -1,7 +1,7 @@
 // Installs the coxswain command on a simulated host.
-import { version } from '../../../package.json';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import type { Mask } from '../../../pkg/base/testing/simulated-host/transcripts.ts';
+import { coxswainVersion } from '../../../pkg/base/coxswain-version.ts';
 
 const installation = '/opt/coxswain';
 const bundle = `${installation}/dist/coxswain.cjs`;
@@ -10,7 +10,7 @@ export const installationMasks: readonly Mask[] = [
   [`/usr/bin/node ${bundle}`, 'coxswain'],
   ['~/.local/state/coxswain/clusters', '$CLUSTERS'],
   [process.version, 'NODE_VERSION'],
-  [new RegExp(`(?<![\\d.])${version.replaceAll('.', '\\.')}(?!\\.?\\d)`, 'g'), 'RELEASE'],
+  [new RegExp(`(?<![\\d.])${coxswainVersion.replaceAll('.', '\\.')}(?!\\.?\\d)`, 'g'), 'RELEASE'],
   [/coxswain-logs-\w{6}/g, 'coxswain-logs-XXXXXX'],
 ];
 

@@ -1,4 +1,3 @@
-import type * as inspector from 'node:inspector';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -38,7 +37,7 @@ const shrunkBytesMax = 64 * 1024 * 1024;
 export async function shrinkHeap(): Promise<void> {
   if (!process.features.inspector || getHeapStatistics().used_heap_size > shrunkBytesMax) return collectGarbage();
   // Only the inspector can request a collection that compacts. A session within the process opens no port.
-  const { Session } = require('node:inspector') as typeof inspector;
+  const { Session } = process.getBuiltinModule('node:inspector');
   const session = new Session();
   session.connect();
   setFlagsFromString('--stress-flush-code');

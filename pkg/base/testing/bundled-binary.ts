@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'no
 import path from 'node:path';
 import { replaceFileSync } from '../files/replace-file.ts';
 
-const root = path.resolve(__dirname, '../../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 const directory = path.join(root, '.cache/test-programs');
 
 /** Binaries that this test file has already checked. */
@@ -52,14 +52,13 @@ export function bundledBinary(name: string): string {
   const startedMs = Date.now();
   // Several test files may build the bundle concurrently.
   const [fresh, meta] = [`${file}.${process.pid}`, `${record}.${process.pid}`];
-  const flags = ['--bundle', '--platform=node', '--format=cjs', '--log-level=error'];
   const absent = ['cpu-features', 'bufferutil', 'utf-8-validate', '*.node'].map((module) => `--external:${module}`);
   // "coxswain" runs on load. The other commands only export their main function.
   const footer = name === 'coxswain' ? [] : ['--footer:js=module.exports.main(process.argv.slice(2));'];
-  const command = require.resolve('esbuild/bin/esbuild');
+  const command = path.join(root, 'test/support/bundle.sh');
   execFileSync(
     command,
-    [`cmd/${name}/main.ts`, ...flags, ...absent, ...footer, `--outfile=${fresh}`, `--metafile=${meta}`],
+    [`cmd/${name}/main.ts`, '--log-level=error', ...absent, ...footer, `--outfile=${fresh}`, `--metafile=${meta}`],
     { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] },
   );
   const { inputs } = JSON.parse(readFileSync(meta, 'utf8')) as { readonly inputs: Readonly<Record<string, unknown>> };

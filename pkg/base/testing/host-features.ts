@@ -28,7 +28,9 @@ export const rootNamespaces = probedFeature(
 );
 export const userNamespaces = probedFeature('user namespaces', 'unshare --map-root-user --mount --net true');
 
-const builtCommand = [process.execPath, path.resolve(__dirname, '../../../dist/coxswain/start.cjs')].map(shellQuote);
+const builtCommand = [process.execPath, path.resolve(import.meta.dirname, '../../../dist/coxswain/start.cjs')].map(
+  shellQuote,
+);
 /** The current user can boot nodes whose disks are in a temporary directory. */
 export const namespacesDriver = probedFeature(
   'a host that passes "coxswain doctor --driver=namespaces"',

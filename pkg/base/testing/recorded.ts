@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
-const directory = path.resolve(__dirname, '../../../test/upstream/recorded');
+const directory = path.resolve(import.meta.dirname, '../../../test/upstream/recorded');
 
 /** Name of a table in test/upstream/recorded/facts, such as "flags". */
 export function recordedFacts<T>(name: string): T {

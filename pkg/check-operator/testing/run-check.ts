@@ -10,7 +10,7 @@ export interface CheckResult {
   readonly stderr: string;
 }
 
-const here = (name: string): string => path.join(__dirname, name);
+const here = (name: string): string => path.join(import.meta.dirname, name);
 
 function run(cwd: string, flags: readonly string[]): Promise<CheckResult> {
   const args = [

@@ -16,7 +16,7 @@ interface Job {
 function workerSource(): string {
   const library =
     typeof bcryptSource === 'undefined'
-      ? readFileSync(createRequire(__filename).resolve('bcryptjs'), 'utf8')
+      ? readFileSync(createRequire(import.meta.filename).resolve('bcryptjs'), 'utf8')
       : bcryptSource;
   return `const { parentPort } = require('node:worker_threads');
     const bcrypt = {};

@@ -130,7 +130,7 @@ export async function openPortsThrough(
   fds: readonly ('ignore' | number)[] = [],
 ): Promise<readonly (HostListener | undefined)[]> {
   // This dedicated bundle starts five times as fast as the combined one.
-  const small = path.join(__dirname, 'listen.cjs');
+  const small = path.join(import.meta.dirname, 'listen.cjs');
   const script = existsSync(small) ? [small] : [process.argv[1] ?? '', 'internal', 'listen'];
   const child = spawn(program, [...flags, process.execPath, ...script, ...requests.map(requestText)], {
     stdio: ['ignore', 'inherit', 'inherit', ...fds, 'ipc'],

@@ -172,7 +172,7 @@ async function sendHttp1(socket: Socket, { target, host, headers }: Request): Pr
 
 async function sendHttp2(socket: Socket, { url, target, host, headers }: Request, own: Own): Promise<ProbeResponse> {
   // Few kubelets need this module, so it is loaded on first use.
-  const http2 = require('node:http2') as typeof Http2;
+  const http2 = process.getBuiltinModule('node:http2');
   const session = own(http2.connect(url, { createConnection: () => socket }).on('error', ignore));
   const fields = Object.create(null) as Record<string, string[]>;
   for (const { name, value } of headers) if (name !== 'Connection') (fields[name.toLowerCase()] ??= []).push(value);

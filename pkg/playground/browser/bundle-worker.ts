@@ -9,11 +9,11 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { browserOptions, bundleForBrowser, injectedGlobals, type LazyScripts } from './bundle.ts';
+import { allowCommonJs, browserOptions, bundleForBrowser, injectedGlobals, type LazyScripts } from './bundle.ts';
 import { deferredModules } from './deferred-modules.ts';
 
-const root = path.resolve(__dirname, '../../..');
-const workerFile = path.join(__dirname, 'worker.ts');
+const root = path.resolve(import.meta.dirname, '../../..');
+const workerFile = path.join(import.meta.dirname, 'worker.ts');
 
 /** Stores a script, and returns its URL. */
 export type ScriptWriter = (name: string, text: string) => string;
@@ -26,12 +26,14 @@ function replaceModules(
 ): Plugin {
   return {
     name: 'replace-modules',
-    setup: ({ onLoad }) =>
-      onLoad({ filter: /./, namespace: 'file' }, ({ path: file }) => {
+    setup: (plugin) => {
+      allowCommonJs(plugin, selects);
+      plugin.onLoad({ filter: /./, namespace: 'file' }, ({ path: file }) => {
         if (!selects(file)) return undefined;
         replaced.add(file);
-        return { contents: generate(file), resolveDir: __dirname };
-      }),
+        return { contents: generate(file), resolveDir: import.meta.dirname };
+      });
+    },
   };
 }
 
@@ -67,7 +69,7 @@ export async function bundleWorker(write: ScriptWriter): Promise<string> {
   if (missing !== undefined)
     throw new Error(`deferred-modules.ts lists ${missing}, which does not exist: run "make generate"`);
   const writeLazy = async (name: string, file: string): Promise<string> =>
-    write(name, await bundleForBrowser(path.join(__dirname, 'lazy', file)));
+    write(name, await bundleForBrowser(path.join(import.meta.dirname, 'lazy', file)));
   const lazy = {
     schemaDocs: await writeLazy('docs', 'schema-docs.ts'),
     yaml: await writeLazy('yaml', 'yaml.ts'),

@@ -1,8 +1,8 @@
 import { builtinModules } from 'node:module';
 import path from 'node:path';
-import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Plugin, type PluginBuild } from 'esbuild';
 
-const shimsDirectory = path.join(__dirname, 'shims');
+const shimsDirectory = path.join(import.meta.dirname, 'shims');
 /** Maps Node.js modules to their browser shims. */
 const shims: Readonly<Record<string, string>> = {
   crypto: 'crypto.ts',
@@ -66,6 +66,14 @@ const lazyModules = ({ schemaDocs, yaml, re2js }: LazyScripts): Plugin => ({
     }));
   },
 });
+
+/** Lets `onLoad` replace sources with CommonJS. esbuild applies the `type` of package.json only to what it resolves. */
+export function allowCommonJs({ onResolve }: PluginBuild, selects: (file: string) => boolean): void {
+  onResolve({ filter: /\.ts$/ }, ({ resolveDir, path: imported }) => {
+    const file = path.resolve(resolveDir, imported);
+    return selects(file) ? { path: file } : undefined;
+  });
+}
 
 /** A module that the bundler injects into every script. */
 export const injectedGlobals = path.join(shimsDirectory, 'globals.ts');

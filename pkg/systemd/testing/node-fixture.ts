@@ -19,7 +19,7 @@ export function nodeWith(files: Readonly<Record<string, string>> = {}): NodeFixt
   return {
     directory,
     root,
-    scripts: path.join(__dirname, '../../../deploy/node'),
+    scripts: path.join(import.meta.dirname, '../../../deploy/node'),
     output,
     errors,
     print: (line) => output.push(line),

@@ -19,7 +19,9 @@ import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 const idleMs = 35_000;
 const afterMs = 180_000;
 const growthMax = 1.5;
-const bundle = path.resolve(process.env['BENCH_BUNDLE'] ?? path.join(__dirname, '../../../dist/coxswain.cjs'));
+const bundle = path.resolve(
+  process.env['BENCH_BUNDLE'] ?? path.join(import.meta.dirname, '../../../dist/coxswain.cjs'),
+);
 const snapshots = process.env['BENCH_SNAPSHOTS'];
 const write = (text: string): void => {
   process.stdout.write(text);

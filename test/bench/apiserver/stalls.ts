@@ -28,7 +28,9 @@ import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
  */
 
 const count = Number(process.env['BENCH_PODS'] ?? 10_000);
-const bundle = path.resolve(process.env['BENCH_BUNDLE'] ?? path.join(__dirname, '../../../dist/coxswain.cjs'));
+const bundle = path.resolve(
+  process.env['BENCH_BUNDLE'] ?? path.join(import.meta.dirname, '../../../dist/coxswain.cjs'),
+);
 const pods = '/api/v1/namespaces/default/pods';
 const write = (text: string): void => {
   process.stdout.write(text);
@@ -156,7 +158,7 @@ async function main(): Promise<void> {
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);
   const credentials = await writeCredentials(path.join(dir, 'pki'), `https://127.0.0.1:${api}`, clock.nowMs());
   const file = path.join(dir, 'stalls');
-  process.env['NODE_OPTIONS'] = `--require ${path.join(__dirname, 'stall-monitor.cjs')}`;
+  process.env['NODE_OPTIONS'] = `--require ${path.join(import.meta.dirname, 'stall-monitor.cjs')}`;
   process.env['STALL_FILE'] = file;
   const make = (prepareStore?: () => Promise<void>): ControlPlane =>
     new ControlPlane({

@@ -18,7 +18,7 @@ export interface Budget {
 /** The same code differs by less than 2 % from run to run. */
 const factorMax = 1.05;
 
-const fileOf = (table: keyof Budget): string => path.join(__dirname, `${table}.json`);
+const fileOf = (table: keyof Budget): string => path.join(import.meta.dirname, `${table}.json`);
 const read = <T extends keyof Budget>(table: T): Budget[T] =>
   JSON.parse(readFileSync(fileOf(table), 'utf8')) as Budget[T];
 

@@ -23,7 +23,7 @@ interface Member {
   child: ChildProcess | undefined;
 }
 
-const bundle = process.env['BENCH_BUNDLE'] ?? path.resolve(__dirname, '../../../dist/coxswain.cjs');
+const bundle = process.env['BENCH_BUNDLE'] ?? path.resolve(import.meta.dirname, '../../../dist/coxswain.cjs');
 
 /** A cluster of member processes on loopback, ours or etcd's, with the same flags. */
 export class StoreUnderTest {

@@ -89,7 +89,7 @@ async function measureEngine(cluster: MeasuredCluster, app: SampleApp): Promise<
 
 async function measureLoads(cluster: MeasuredCluster, app: SampleApp): Promise<Figures> {
   const memoryFile = path.join(directory, 'memory');
-  const hook = path.join(__dirname, 'report-memory.cjs');
+  const hook = path.join(import.meta.dirname, 'report-memory.cjs');
   let peakMegabytes = 0;
   const loadArchive = async (): Promise<void> => {
     await cluster.run(['load', app.archive], { NODE_OPTIONS: `--require=${hook}`, BENCH_MEMORY_FILE: memoryFile });

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { endpointSlices } from '../../../pkg/client/resources.ts';
 
-const coxswain = path.join(__dirname, '../../../dist/coxswain/start.cjs');
+const coxswain = path.join(import.meta.dirname, '../../../dist/coxswain/start.cjs');
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const services = '/api/v1/namespaces/default/services';
 const timeoutMs = 600_000;

@@ -5,7 +5,7 @@ import { mustRun } from '../../../pkg/host/run-command.ts';
 /** Steps by their names. Each depends on the earlier ones. */
 export type Steps = Readonly<Record<string, () => Promise<unknown>>>;
 
-const kubectl = path.join(__dirname, '../../../.cache/clients/kubectl');
+const kubectl = path.join(import.meta.dirname, '../../../.cache/clients/kubectl');
 const image = 'nginx:1.22.1';
 const readinessProbe = { httpGet: { port: 80 } };
 

@@ -69,7 +69,9 @@ function placeOrder(client: ApiClient): Promise<unknown> {
 
 const resetScenario: Scenario = async (checkout, onEnd) => {
   process.env['XDG_CACHE_HOME'] = cacheOf(checkout);
-  const { startCluster } = createRequire(__filename)(path.resolve(checkout, 'dist/index.cjs')) as typeof library;
+  const { startCluster } = createRequire(import.meta.filename)(
+    path.resolve(checkout, 'dist/index.cjs'),
+  ) as typeof library;
   const cluster = await startCluster({ temporary: true, quick: true, offline: true });
   const client = connectToKubeconfig(cluster.kubeconfig);
   onEnd(() => cluster.stop());

@@ -51,7 +51,7 @@ type Row = keyof typeof titles;
 type Times = Readonly<Record<Row, readonly [number, number]>>;
 
 async function timesOf(dist: string): Promise<Times> {
-  const { stdout } = await execute(process.execPath, [path.join(__dirname, 'first.cjs'), path.resolve(dist)]);
+  const { stdout } = await execute(process.execPath, [path.join(import.meta.dirname, 'first.cjs'), path.resolve(dist)]);
   return JSON.parse(stdout) as Times;
 }
 

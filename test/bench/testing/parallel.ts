@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
 
 const workers = 4;
 const filesPerWorker = 2;
@@ -39,11 +40,15 @@ export async function runInParallel(count: number): Promise<ParallelResult> {
     const temporary = path.join(folder, 'tmp');
     mkdirSync(temporary);
     const files = writeTests(folder, count);
-    const jest = spawn(process.execPath, [require.resolve('jest/bin/jest'), `--maxWorkers=${workers}`], {
-      cwd: folder,
-      env: { ...process.env, TMPDIR: temporary },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    const jest = spawn(
+      process.execPath,
+      [fileURLToPath(import.meta.resolve('jest/bin/jest')), `--maxWorkers=${workers}`],
+      {
+        cwd: folder,
+        env: { ...process.env, TMPDIR: temporary },
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
     const [out, err, exitCode] = await Promise.all([
       text(jest.stdout),
       text(jest.stderr),
@@ -75,7 +80,7 @@ export async function runInParallel(count: number): Promise<ParallelResult> {
 
 /** The files that the tests write their results to. */
 function writeTests(folder: string, count: number): readonly string[] {
-  const source = readFileSync(path.join(__dirname, 'many.test.cjs'), 'utf8');
+  const source = readFileSync(path.join(import.meta.dirname, 'many.test.cjs'), 'utf8');
   const fileCount = Math.min(count, workers * filesPerWorker);
   const config = {
     testMatch: ['**/*.test.cjs'],

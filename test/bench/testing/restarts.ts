@@ -76,7 +76,7 @@ function measureDatabase(): Promise<void> {
     const rollbackMs = await timeShop(cluster, client, 'store.enabled=false', 'operator.enabled=false');
     await applyManifests(client, programsPod);
     await kubectl(cluster, 'wait pod/programs --for=condition=Ready');
-    const script = readFileSync(path.join(__dirname, 'time-programs.py'), 'utf8');
+    const script = readFileSync(path.join(import.meta.dirname, 'time-programs.py'), 'utf8');
     const timePrograms = async () => Number(await kubectl(cluster, 'exec -i programs -- python3 -', script));
     // The first start creates the database.
     await timePrograms();

@@ -23,7 +23,7 @@ function modeNamed(name: string): Mode {
 }
 
 async function buildLoadProgram(): Promise<void> {
-  const directory = path.join(__dirname, 'load');
+  const directory = path.join(import.meta.dirname, 'load');
   const sources = readdirSync(directory).map((name) => path.join(directory, name));
   await run(['env', 'CGO_ENABLED=0', 'go', 'build', '-o', loadProgram, ...sources]);
 }

@@ -11,9 +11,9 @@ type Measure<T> = (command: Command, side: Pick<SideRequest, 'checkout' | 'drive
 
 export type Mode = <T>(checkout: string, measure: Measure<T>) => Promise<T>;
 
-const isolate: Command = [path.join(__dirname, 'isolate.sh'), outsideAddress];
+const isolate: Command = [path.join(import.meta.dirname, 'isolate.sh'), outsideAddress];
 const inNewNetwork: Command = ['unshare', '--net', ...isolate];
-const sideProgram: Command = ['node', '--import', 'tsx', path.relative(repository, path.join(__dirname, 'side.ts'))];
+const sideProgram: Command = ['node', path.relative(repository, path.join(import.meta.dirname, 'side.ts'))];
 
 /** Each checkout has its own cache, because a cache holds only one build. */
 function withCacheOf(checkout: string): Command {
@@ -57,7 +57,7 @@ const withoutRoot: Mode = async (checkout, measure) => {
 const withDocker: Mode = async (checkout, measure) => {
   for (const built of new Set([repository, checkout])) await buildNodes(built);
   const programs = path.join(repository, '.cache/containers/docker');
-  await run(['node', '--import', 'tsx', 'test/support/docker/fetch-node-docker.ts', programs]);
+  await run(['node', 'test/support/docker/fetch-node-docker.ts', programs]);
   const searchPath = [`${programs}/usr/sbin`, `${programs}/usr/bin`, process.env['PATH']].join(':');
   const engine = ['env', `PATH=${searchPath}`, path.join(repository, 'test/support/docker/engine.sh')];
   const directory = mkdtempSync('/var/tmp/bench-engine-');

@@ -4,7 +4,7 @@ import { yamlText } from '../../../pkg/api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { numbers, run } from './programs.ts';
 
-export const fillScript = path.join(__dirname, 'fill-volume.sh');
+export const fillScript = path.join(import.meta.dirname, 'fill-volume.sh');
 export const crdGroup = 'bench.example.com';
 
 /** Writes the file `large`, and `files` more of 1 KiB each. */

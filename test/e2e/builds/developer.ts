@@ -79,7 +79,7 @@ export class Developer {
   /** Starts a registry of the user's own, which no cluster knows. */
   async startRegistry(port: number): Promise<void> {
     const network = `--net=/proc/${must(this.#network?.pid, 'the user has a network namespace')}/ns/net`;
-    const command = [process.execPath, '--import=tsx', path.join(__dirname, 'host-registry.ts')];
+    const command = [process.execPath, path.join(import.meta.dirname, 'host-registry.ts')];
     this.#registries.push(spawn('nsenter', [network, ...command, `${this.home}/registry-${port}`, String(port)]));
     const responds = async (): Promise<boolean> => (await this.run(['curl', `127.0.0.1:${port}/v2/`])).code === 0;
     await eventually('the registry responds', responds, Boolean);

@@ -10,7 +10,7 @@ import { LocalCluster } from '../../../pkg/cluster/cluster.ts';
 import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 
-export const repository = path.resolve(__dirname, '../../..');
+export const repository = path.resolve(import.meta.dirname, '../../..');
 /** The soak test, the startup benchmark and the stage cluster-sample set TEST_CLUSTER_DIR to use another cluster. */
 export const stateDirectory = process.env['TEST_CLUSTER_DIR'] || path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');

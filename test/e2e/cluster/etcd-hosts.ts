@@ -2,9 +2,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { buildSync } from 'esbuild';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import type { ClientConfig, ClientResult } from './etcd-client.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 const network = '10.77.0';
 const clientPort = 2379;
@@ -53,11 +53,8 @@ export class EtcdHosts {
   static async create(): Promise<EtcdHosts> {
     const directory = mkdtempSync(path.join(tmpdir(), 'etcd-hosts-'));
     const bundle = (entry: string, name: string): void => {
-      buildSync({
-        entryPoints: [path.join(__dirname, entry)],
-        bundle: true,
-        platform: 'node',
-        format: 'cjs',
+      bundleProgram({
+        entryPoints: [path.join(import.meta.dirname, entry)],
         outfile: path.join(directory, name),
         logLevel: 'error',
         footer: { js: 'module.exports.main(process.argv.slice(2));' },

@@ -20,7 +20,7 @@ else
   npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
   test/e2e/containers/fetch-oldest-peers.sh .cache/containers/oldest-peers || true
   test/support/fetch-libraries.sh test/e2e/containers/recipes .cache/containers/recipes || true
-  node --import tsx -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
+  node -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
   # A failure here ends the stage, because the tests of test/integration/clients would skip each missing client.
   node -e "require('./test/integration/clients/fetch-clients.cjs')()"
   # Tests have a temporary HOME, so Go needs the paths of its caches.
@@ -46,7 +46,7 @@ if [ "${ENGINE:-}" = newest ]; then
 else
   # Before version 23, --privileged fails on a host that lacks a capability. The nodes' version is later than Debian 12's.
   programs=$PWD/.cache/containers/docker
-  node --import tsx test/support/docker/fetch-node-docker.ts "$programs"
+  node test/support/docker/fetch-node-docker.ts "$programs"
   # "make test" uses only pinned programs, and installs nothing.
   if $is_smoke; then
     for program in usr/sbin/dockerd helpers/{containerd,runc}; do

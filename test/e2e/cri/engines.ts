@@ -8,7 +8,7 @@ import { CriClient } from '../../../pkg/cri/client/cri-client.ts';
 import { containerdConfig } from '../../../pkg/cluster-model/config/containerd-config.ts';
 
 export const work = process.env['CRI_WORK'] ?? '';
-const repository = path.resolve(__dirname, '../../..');
+const repository = path.resolve(import.meta.dirname, '../../..');
 const layout = path.join(repository, '.coxswain/cache/layout');
 const images = ['busybox:1.35', 'busybox:latest', 'pause:3.10.1', 'nginx:1.22.1'];
 

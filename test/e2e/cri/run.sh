@@ -7,11 +7,11 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 [ "$(id -u)" = 0 ] || { echo 'run.sh: namespaces and mounts need root' >&2; exit 1; }
 [ -e .coxswain/cache/rootfs ] && [ -e .coxswain/cache/layout/index.json ] || make --no-print-directory images
-npx tsx test/e2e/cri/unpack-docker.ts .cache/cri/cache
+node test/e2e/cri/unpack-docker.ts .cache/cri/cache
 # A node can read the checkout only if its state directory is in it.
 rootfs=$(readlink -f .coxswain/cache/rootfs) state=$(mktemp -d "$PWD/.cache/cri/XXXXXX")
 work=$state/sandbox; mkdir "$work" "$state/cache"; ln -s "$rootfs" "$state/cache/rootfs"
-sandbox() { node --import tsx test/support/sandbox.ts "$1" "$work" "${@:2}"; }
+sandbox() { node test/support/sandbox.ts "$1" "$work" "${@:2}"; }
 trap 'sandbox stop; rm -rf "$state"' EXIT
 trap 'exit 143' TERM INT
 sandbox start

@@ -7,5 +7,5 @@ import { installDocker } from '../../../pkg/cluster/drivers/namespaces/docker-en
 const cache = path.resolve(process.argv[2] ?? '');
 const bin = path.resolve(cache, '../bin');
 mkdirSync(bin, { recursive: true });
-const deployDirectory = path.resolve(__dirname, '../../../deploy');
+const deployDirectory = path.resolve(import.meta.dirname, '../../../deploy');
 void installDocker({ deployDirectory, cache, progress: () => undefined }, bin);

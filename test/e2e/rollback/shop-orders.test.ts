@@ -29,7 +29,7 @@ function asRoot(suite: Suite) {
 async function withDockerEngine(suite: Suite) {
   const scripts = path.join(repository, 'test/support/docker');
   const programs = path.join(repository, '.cache/containers/docker');
-  await mustRun(process.execPath, ['--import=tsx', `${scripts}/fetch-node-docker.ts`, programs]);
+  await mustRun(process.execPath, [`${scripts}/fetch-node-docker.ts`, programs]);
   const work = mkdtempSync('/tmp/coxswain-engine.');
   const env = {
     PATH: `${programs}/usr/sbin:${programs}/usr/bin:${process.env['PATH']}`,

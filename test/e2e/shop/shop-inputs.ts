@@ -12,5 +12,7 @@ export const shopPaths = {
 /** Downloads Helm and builds the shop's image, unless the checkout has them. */
 export async function provideShopInputs(): Promise<void> {
   await mustRun(path.join(repository, 'deploy/fetch-clients.sh'), []);
-  await mustRun(path.join(__dirname, 'build-image.sh'), [path.join(repository, path.dirname(shopPaths.image))]);
+  await mustRun(path.join(import.meta.dirname, 'build-image.sh'), [
+    path.join(repository, path.dirname(shopPaths.image)),
+  ]);
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { buildSync } from 'esbuild';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 /** Runs two components in one child process. The first does `work` and exits; the second runs until it is stopped. */
 function runBoth(work: string): { readonly status: number | null; readonly stdout: string } {
@@ -18,10 +18,8 @@ void runMain(silentLogger, async (signal) => {
   await new Promise((resolve) => setTimeout(resolve, 20));
   process.stdout.write('stopped in order');
 });`;
-  buildSync({
+  bundleProgram({
     stdin: { contents, resolveDir: __dirname, loader: 'ts' },
-    bundle: true,
-    platform: 'node',
     outfile,
   });
   return spawnSync(process.execPath, [outfile], { encoding: 'utf8' });

@@ -10,5 +10,5 @@ module.exports = () => {
     execFileSync(path.join(__dirname, script), { stdio: 'inherit' });
   }
   const builder = path.join(__dirname, 'build-current-clients.ts');
-  execFileSync(process.execPath, ['--import', 'tsx', builder], { stdio: 'inherit' });
+  execFileSync(process.execPath, [builder], { stdio: 'inherit' });
 };

@@ -8,7 +8,7 @@ import { ControlPlane, type ControlPlaneOptions } from '../../support/control-pl
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 
-export const root = path.resolve(__dirname, '../../..');
+export const root = path.resolve(import.meta.dirname, '../../..');
 
 export interface Server {
   readonly kubeconfig: string;

@@ -35,7 +35,7 @@ nsenter -t $internet -n "$node" -e '
     socket.send(Buffer.concat([head, question, record]), from.port, from.address);
   }).bind(53, () => console.log("serving"));' > "$root/served" & pids="$pids $!"
 until [ -s "$root/served" ]; do sleep 0.02; done
-at $host env -C "$repository" "$node" --import tsx test/support/sandbox.ts outbound-access "$root" $sandbox
+at $host env -C "$repository" "$node" test/support/sandbox.ts outbound-access "$root" $sandbox
 request() { at $worker "$node" -e '
   const resolver = new (require("node:dns").promises.Resolver)({ timeout: 1000, tries: 5 });
   resolver.setServers(["169.254.53.3"]);
@@ -44,7 +44,7 @@ request
 # slirp4netns cannot use this server, so the uplink process must answer.
 at $internet ip addr add 2001:db8::1/64 dev up0 nodad; at $host ip addr add 2001:db8::2/64 dev eth0 nodad
 echo 'nameserver 2001:db8::1' > "$root/resolv.conf"
-nsenter -t $host -n -m env -C "$repository" NODE_OPTIONS=--import=tsx "$node" test/support/sandbox.ts resolver "$root" $sandbox > "$root/relaying" & pids="$pids $!"
+nsenter -t $host -n -m env -C "$repository" "$node" test/support/sandbox.ts resolver "$root" $sandbox > "$root/relaying" & pids="$pids $!"
 until [ -s "$root/relaying" ]; do kill -0 $!; sleep 0.02; done
 request
 echo "rules on the host: $(at $host iptables-save 2>/dev/null | grep -c -- -A || true)"

@@ -45,7 +45,7 @@ testWith(
       expect(size(copy, 'b')).toBeGreaterThan(0);
       expect([0, 1]).toContain(size(copy, 'a') - size(copy, 'b'));
     }
-    const pausing = spawn(process.execPath, ['--import', 'tsx', 'test/support/sandbox.ts', 'pause', paths.root], {
+    const pausing = spawn(process.execPath, ['test/support/sandbox.ts', 'pause', paths.root], {
       cwd: repository,
     });
     await once(pausing.stdout, 'data');

@@ -34,7 +34,7 @@ test('a user without capabilities can release the mounts of a process in their u
     path.join(directory, 'sandbox'),
     disk,
   ];
-  const output = await mustRun('setpriv', [...dropped, process.execPath, '--import=tsx', '-e', script, ...args]);
+  const output = await mustRun('setpriv', [...dropped, process.execPath, '-e', script, ...args]);
   expect(JSON.parse(output)).toEqual([true, false]);
 }, 300_000);
 
@@ -53,6 +53,6 @@ test("a process without its own mount namespace leaves the host's file systems m
     path.join(directory, 'without-tools/sandbox'),
     disk,
   ];
-  const command = [process.execPath, '--import=tsx', '-e', inOwnNamespace, ...args];
+  const command = [process.execPath, '-e', inOwnNamespace, ...args];
   expect(await mustRun('unshare', ['--map-root-user', '--mount', ...command])).toContain(disk);
 });

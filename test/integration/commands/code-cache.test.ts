@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { buildSync } from 'esbuild';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 const heapFlags = [
   '--max-semi-space-size=1',
@@ -22,10 +22,8 @@ beforeEach(() => {
 /** Runs a script from this directory in a new Node.js process with these V8 flags. */
 function run(script: string, flags: readonly string[] = []): readonly string[] {
   const file = path.join(folder, 'script.cjs');
-  buildSync({
+  bundleProgram({
     stdin: { contents: script, resolveDir: __dirname, loader: 'ts' },
-    bundle: true,
-    platform: 'node',
     outfile: file,
   });
   return execFileSync(process.execPath, [...flags, file, program], { encoding: 'utf8' })

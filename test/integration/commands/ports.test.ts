@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import path from 'node:path';
 import { KubeConfig, CoreV1Api, RbacAuthorizationV1Api } from '@kubernetes/client-node';
-import { buildSync } from 'esbuild';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 /**
  * The access policy of each port served by HealthServer. `asked`: delegated authentication and authorization, as in
@@ -73,15 +73,12 @@ describe('components with delegated authorization', () => {
     directory = temporaryDirectory('ports-');
     writeFileSync(path.join(directory, 'kubeconfig'), plane.kubeconfig, { mode: 0o600 });
     const imports = Object.keys(pages).map((name) => `${JSON.stringify(name)}: () => import('./${name}/main.ts')`);
-    buildSync({
+    bundleProgram({
       stdin: {
         contents: `({ ${imports.join(', ')} })[process.argv[2]]().then(({ main }) => main(process.argv.slice(3)));`,
         resolveDir: path.resolve(__dirname, '../../../cmd'),
       },
       outfile: path.join(directory, 'programs.cjs'),
-      bundle: true,
-      platform: 'node',
-      format: 'cjs',
       logLevel: 'error',
     });
     const config = new KubeConfig();

@@ -14,7 +14,7 @@ import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 export const clock = new SystemClock();
 /** COXSWAIN_BUNDLE selects another build. */
 export const bundle = path.resolve(
-  process.env['COXSWAIN_BUNDLE'] ?? path.join(__dirname, '../../../dist/coxswain.cjs'),
+  process.env['COXSWAIN_BUNDLE'] ?? path.join(import.meta.dirname, '../../../dist/coxswain.cjs'),
 );
 
 export interface ServerOptions {

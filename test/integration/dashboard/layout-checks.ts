@@ -1,4 +1,4 @@
-import { source as axeSource, type AxeResults } from 'axe-core';
+import axe, { type AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
 
 /** A desktop, a tablet and a phone. */
@@ -14,7 +14,7 @@ export const horizontalOverflow = (page: Page): Promise<number> =>
     .map((element) => element.scrollWidth - element.clientWidth))`);
 
 export async function accessibilityViolations(page: Page): Promise<readonly string[]> {
-  if (await page.evaluate('window.axe === undefined')) await page.evaluate(axeSource);
+  if (await page.evaluate('window.axe === undefined')) await page.evaluate(axe.source);
   const { violations } = await page.evaluate<AxeResults>(
     "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] })",
   );

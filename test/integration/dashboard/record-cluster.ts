@@ -9,11 +9,11 @@ import { watchedResources } from '../../../pkg/history/watched-resources.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
 /**
- * Writes pkg/dashboard/model/testdata/cluster.jsonl.gz, with one merge patch per change. Run `npx tsx
+ * Writes pkg/dashboard/model/testdata/cluster.jsonl.gz, with one merge patch per change. Run `node
  * test/integration/dashboard/record-cluster.ts`, then `UPDATE=1 npx jest pkg/dashboard/model`.
  */
-const file = path.resolve(__dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
-const problems = path.resolve(__dirname, 'problems');
+const file = path.resolve(import.meta.dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
+const problems = path.resolve(import.meta.dirname, 'problems');
 
 /**
  * The embedded control plane's components share one field manager. This returns the one that a real cluster would use.

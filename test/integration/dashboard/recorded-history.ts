@@ -15,7 +15,7 @@ export interface RecordedChange {
 }
 
 /** The file that `record-cluster.ts` writes. */
-const recordedCluster = path.resolve(__dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
+const recordedCluster = path.resolve(import.meta.dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
 
 /** Returns a recorded history in which workloads are created, updated and fail in many ways. */
 export function recordedHistory(): History {

@@ -7,8 +7,8 @@ import { nextFrame, openBrowser, viewButtons } from './browser.ts';
 import { serveDashboard } from './serve.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
-/** Writes the screenshots of the README and the manual. Run it with `npx tsx test/integration/dashboard/screenshots.ts`. */
-const directory = path.join(__dirname, '../../../docs/screenshots');
+/** Writes the screenshots of the README and the manual. Run it with `node test/integration/dashboard/screenshots.ts`. */
+const directory = path.join(import.meta.dirname, '../../../docs/screenshots');
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -22,7 +22,7 @@ const commands = [
   'create cronjob backup --image=busybox --schedule=@daily',
   'set image deployment/web nginx=nginx:1.28',
   'set image deployment/api nginx=nginx:1.3O',
-  `apply -f ${path.join(__dirname, 'problems/insufficient-cpu.yaml')}`,
+  `apply -f ${path.join(import.meta.dirname, 'problems/insufficient-cpu.yaml')}`,
 ];
 
 const toggleTimeline = (page: Page): Promise<void> =>

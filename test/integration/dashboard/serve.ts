@@ -12,7 +12,7 @@ export interface Served {
   readonly stop: () => Promise<void>;
 }
 
-const present = path.resolve(__dirname, '../../../dist');
+const present = path.resolve(import.meta.dirname, '../../../dist');
 
 /** Serves a build of the dashboard, by default the current one, as `coxswain dashboard` does. */
 export async function serveDashboard(backend: DashboardBackend, recording?: string, dist = present): Promise<Served> {

@@ -9,7 +9,7 @@ import { runCommand } from './terminal.ts';
  * Measures a first visit to the playground: the download size, and the time until the first paint, the first command's
  * output and three running pods. It reports medians of BENCH_ROUNDS (5) rounds, each in a new browser.
  *
- *   npx tsx test/integration/dashboard/site-bench.ts
+ *   node test/integration/dashboard/site-bench.ts
  */
 interface Snapshot {
   readonly name: string;

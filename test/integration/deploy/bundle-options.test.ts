@@ -22,9 +22,9 @@ test.each([
   ['import(process.argv[2]).catch(() => {})', 'unsupported-dynamic-import'],
   ['require(process.argv[2])', 'unsupported-require-call'],
   ["require.resolve('./main.ts')", 'require-resolve-not-external'],
-  ["require('node:sqlite')", 'has no module node:sqlite'],
   ['import.meta.url', 'empty-import-meta'],
   ["eval('value')", 'direct-eval'],
+  ["import.meta.dirname + '/worker.ts'", 'import.meta.dirname finds neither sources nor packages'],
   ["__dirname + '/worker.ts'", '__dirname finds neither sources nor packages'],
 ])('the build rejects %s', (expression, message) => {
   const { status, stderr } = bundle(`export const value = ${expression};`);

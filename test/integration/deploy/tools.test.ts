@@ -1,18 +1,18 @@
 import { spawnSync } from 'node:child_process';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { buildSync } from 'esbuild';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { startScript } from '../../../pkg/cluster/drivers/namespaces/start-script.ts';
 import { rootNamespaces, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 import { serviceUnitText } from '../../../pkg/cluster-model/config/service-unit.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 const bin = temporaryDirectory('node-bin-');
 beforeAll(() => {
   const entryPoints = [path.join(__dirname, '../../support/node-services.ts')];
-  buildSync({ entryPoints, outfile: path.join(bin, 'coxswain.cjs'), bundle: true, platform: 'node' });
+  bundleProgram({ entryPoints, outfile: path.join(bin, 'coxswain.cjs') });
   symlinkSync(path.resolve(__dirname, '../../../deploy/node'), path.join(bin, 'scripts'));
   symlinkSync('scripts/tools/service', path.join(bin, 'service'));
   for (const name of ['systemctl', 'journalctl', 'boot-services']) {

@@ -37,7 +37,7 @@ export function applySet(set: string): void {
     kubectl(['wait', '--for=create', 'serviceaccount/default', `--namespace=${name}`]);
   apply(objects);
   if (set !== 'public-1') return;
-  kubectl(['apply', `--filename=${path.join(__dirname, 'reported')}`]);
+  kubectl(['apply', `--filename=${path.join(import.meta.dirname, 'reported')}`]);
   kubectl(['wait', '--for=create', 'pod/db-0', '--namespace=stateful-stuck']);
   kubectl(['set', 'image', 'statefulset/db', 'app=nginx', '--namespace=stateful-stuck']);
 }

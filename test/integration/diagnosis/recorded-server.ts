@@ -7,7 +7,7 @@ import { partsOf } from '../../../pkg/history/change.ts';
 import { watchedResources } from '../../../pkg/history/watched-resources.ts';
 
 export const recordingFile = (name: string): string =>
-  path.resolve(__dirname, `../../../pkg/diagnosis/testdata/${name}.json.gz`);
+  path.resolve(import.meta.dirname, `../../../pkg/diagnosis/testdata/${name}.json.gz`);
 
 export interface Recording {
   readonly now: number;

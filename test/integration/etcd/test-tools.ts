@@ -12,7 +12,7 @@ export interface RealTools {
   readonly present: boolean;
 }
 
-const root = path.resolve(__dirname, '../../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 const fetched = path.join(root, '.cache', 'etcd-tools', 'usr', 'bin');
 const fetchMaxMs = 60_000;
 
@@ -41,7 +41,7 @@ export const tools35: RealTools = {
 
 function fetchTools(): boolean {
   if (existsSync(path.join(fetched, 'etcd'))) return true;
-  const { status, stderr, error } = spawnSync(process.execPath, ['--import', 'tsx', 'test/support/fetch-etcd.ts'], {
+  const { status, stderr, error } = spawnSync(process.execPath, ['test/support/fetch-etcd.ts'], {
     cwd: root,
     encoding: 'utf8',
     timeout: fetchMaxMs,

@@ -82,7 +82,7 @@ if [ -z "\${3:-}" ]; then
   exec unshare -C -m --propagation private -- bash -c "$BASH_EXECUTION_STRING" "$work" "$here" "$group" inside
 fi
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
-sandbox() { node --import tsx test/support/sandbox.ts "$1" "$work" "\${@:2}"; }
+sandbox() { node test/support/sandbox.ts "$1" "$work" "\${@:2}"; }
 touch "$work/hosts"; sandbox start
 in_sandbox() { nsenter -t "$(< "$work/pid")" -m -n -p -u -i -- "$@"; }
 on_node() { in_sandbox nsenter -t "$(< "$work/nodes/w1-k8s/pid")" -m -n -p -u -i -- "$here/join.sh" "$@"; }

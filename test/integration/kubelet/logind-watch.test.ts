@@ -32,12 +32,7 @@ const withSystemd = testWith(rootNamespaces, hostFeature('systemd', needed.every
 withSystemd(
   'a shutdown of systemd waits until the pods have ended, and so does the next one',
   () => {
-    const tsx = path.resolve(__dirname, '../../../node_modules/tsx/dist/cli.mjs');
-    const command = [
-      process.execPath,
-      tsx,
-      path.join(__dirname, '../../../pkg/kubelet/shutdown/logind-watch.fixture.ts'),
-    ];
+    const command = [process.execPath, path.join(__dirname, '../../../pkg/kubelet/shutdown/logind-watch.fixture.ts')];
     const flags = ['-m', '-p', '-f', '-n', '-u', '-i', '-C', '--kill-child', '--mount-proc'];
     const { stdout, stderr } = spawnSync('unshare', [...flags, 'bash', '-c', script, 'bash', ...command], {
       timeout: 100_000,

@@ -69,12 +69,7 @@ const withSystemd = testWith(rootNamespaces, hostFeature('systemd', needed.every
 withSystemd(
   'systemd makes, changes and removes the cgroup of a pod',
   () => {
-    const tsx = path.resolve(__dirname, '../../../node_modules/tsx/dist/cli.mjs');
-    const command = [
-      process.execPath,
-      tsx,
-      path.join(__dirname, '../../../pkg/kubelet/cgroups/systemd-cgroups.fixture.ts'),
-    ];
+    const command = [process.execPath, path.join(__dirname, '../../../pkg/kubelet/cgroups/systemd-cgroups.fixture.ts')];
     const flags = ['-m', '-p', '-f', '-n', '-u', '-i', '-C', '--kill-child', '--mount-proc'];
     const { stdout, stderr } = spawnSync('unshare', [...flags, 'bash', '-c', script, 'bash', ...command], {
       timeout: 100_000,

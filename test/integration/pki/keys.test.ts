@@ -15,7 +15,7 @@ const readNewKeys = `
 test.each(['ECDSA-P256', 'Ed25519', 'RSA-2048'])(
   'a garbage collection during a read of a new %s key does not block the process',
   (algorithm) => {
-    const flags = ['--max-semi-space-size=1', '--require', 'tsx/cjs', '--eval', readNewKeys];
+    const flags = ['--max-semi-space-size=1', '--eval', readNewKeys];
     const { status, signal, stderr } = spawnSync(
       process.execPath,
       [...flags, path.join(__dirname, '../../../pkg/pki/keys.ts'), algorithm],

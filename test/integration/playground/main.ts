@@ -1,9 +1,9 @@
 /**
  * Types public tutorials and exercises into the playground's terminal, and reports how many work.
  *
- *   npx tsx test/integration/playground/main.ts basics WEBSITE      # a checkout of github.com/kubernetes/website
- *   npx tsx test/integration/playground/main.ts reference WEBSITE
- *   npx tsx test/integration/playground/main.ts ckad EXERCISES      # a checkout of github.com/dgkanatsios/CKAD-exercises
+ *   node test/integration/playground/main.ts basics WEBSITE      # a checkout of github.com/kubernetes/website
+ *   node test/integration/playground/main.ts reference WEBSITE
+ *   node test/integration/playground/main.ts ckad EXERCISES      # a checkout of github.com/dgkanatsios/CKAD-exercises
  *
  * By default the playground runs in this process, in virtual time. With --browser it runs in Chromium, after
  * `make playground-site`. With --verbose it prints every command and its output.

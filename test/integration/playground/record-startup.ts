@@ -11,9 +11,9 @@ import { kubectlIn, startTestWorker } from '../../../pkg/dashboard/source/playgr
 import type { WorkerClient } from '../../../pkg/dashboard/source/playground/worker-client.ts';
 import { WorkerTransport } from '../../../pkg/dashboard/source/playground/worker-transport.ts';
 import { watchedResources } from '../../../pkg/history/watched-resources.ts';
-import { browserOptions } from '../../../pkg/playground/browser/bundle.ts';
+import { allowCommonJs, browserOptions } from '../../../pkg/playground/browser/bundle.ts';
 
-const root = path.resolve(__dirname, '../../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 const workerFile = 'pkg/playground/browser/worker.ts';
 const listFile = path.join(root, 'pkg/playground/browser/deferred-modules.ts');
 /** A smaller module is not worth its placeholder. */
@@ -35,8 +35,9 @@ const isCandidate = (file: string): boolean =>
 /** Replaces each candidate with a proxy, which records reads and evaluates the module on the first one. */
 const recordReads: Plugin = {
   name: 'record-reads',
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /\.ts$/ }, ({ path: absolute, suffix }) => {
+  setup: (plugin) => {
+    allowCommonJs(plugin, (absolute) => isCandidate(path.relative(root, absolute).replaceAll(path.sep, '/')));
+    plugin.onLoad({ filter: /\.ts$/ }, ({ path: absolute, suffix }) => {
       const file = path.relative(root, absolute).replaceAll(path.sep, '/');
       if (suffix !== '' || !isCandidate(file)) return undefined;
       const contents = `module.exports = Object.create(new Proxy({}, {
@@ -47,7 +48,8 @@ const recordReads: Plugin = {
           },
         }));`;
       return { contents, resolveDir: root };
-    }),
+    });
+  },
 };
 
 async function startSession(worker: WorkerClient): Promise<void> {

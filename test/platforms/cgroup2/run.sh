@@ -17,7 +17,7 @@ srv=$work/srv; mkdir -p "$srv"/{test,bin,coxswain/.coxswain/cache}
 install "$(readlink -f "$(command -v node)")" "$srv/bin/node"
 install test/platforms/cgroup2/guest.sh "$srv/test/"
 cp -al deploy dist package.json "$srv/coxswain/"
-npx esbuild test/support/sandbox.ts --bundle --platform=node --log-level=error --outfile="$srv/coxswain/dist/sandbox.cjs"
+test/support/bundle.sh test/support/sandbox.ts --log-level=error --outfile="$srv/coxswain/dist/sandbox.cjs"
 cp -al .coxswain/cache/{layout,containerd,rootfs*} "$srv/coxswain/.coxswain/cache/"
 ln -s coxswain/.coxswain/cache "$srv/cache"
 mkdir "$srv/dev"; cp -a "$srv/coxswain/.coxswain" "$srv/dev/state"; chown -R 1000:1000 "$srv/dev"

@@ -68,7 +68,7 @@ enter() {
   # What useradd does.
   echo 'dev:x:1000:1000::/home/dev:/bin/sh' >> "$root/etc/passwd"; echo 'dev:x:1000:' >> "$root/etc/group"
   [ "$host" = single-id ] || echo dev:100000:65536 | tee "$root/etc/subuid" > "$root/etc/subgid"
-  npx esbuild test/platforms/hosts/first-cluster.ts --bundle --platform=node --log-level=warning --outfile="$work/home/dev/given/first-cluster.cjs"
+  test/support/bundle.sh test/platforms/hosts/first-cluster.ts --outfile="$work/home/dev/given/first-cluster.cjs"
   if [ "$host" = clone ]; then
     git clone -q --bare --single-branch . "$work/home/dev/given/coxswain.git"; cp -L /etc/resolv.conf "$root/etc/resolv.conf"
   elif [ "$host" = standalone ]; then

@@ -26,7 +26,7 @@ for user in "$@"; do
   unshare --mount --pid --fork --kill-child=SIGKILL -- \
     test/platforms/hosts/enter.sh "$cache/$host" "$work" readme-commands.sh "$user" || status=1
   # A cluster that was killed with its host leaves its cgroups behind.
-  node --import tsx test/support/sandbox.ts sweep
+  node test/support/sandbox.ts sweep
   rm -rf --one-file-system "$work"
 done
 exit "$status"

@@ -22,7 +22,7 @@ for host in "$@"; do
   began=$SECONDS code=0
   unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" new-user.sh 2>&1 | tee "$log" || code=$?
   # A cluster that was killed with its host leaves its cgroups behind.
-  node --import tsx test/support/sandbox.ts sweep
+  node test/support/sandbox.ts sweep
   faults=
   grep -q 'Response from .*: Welcome to nginx' "$log" || faults+=', no page'
   # npm 12 lists the install scripts that it skips, and Node.js warns about the option that Jest needs for ES modules.

@@ -14,13 +14,13 @@ trap 'exit 143' TERM INT
 # A user unpacks the images again, because their owners depend on the user's ID maps.
 copy_cache() {
   mkdir -m 700 "$home"/cache{,/coxswain,/coxswain/images}
-  node --import tsx test/support/copy-build.ts "$cache" "$home/cache/coxswain/images"
+  node test/support/copy-build.ts "$cache" "$home/cache/coxswain/images"
 }
 
 on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
   local buildkit
   copy_cache
-  buildkit=$(node --import tsx -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')
+  buildkit=$(node -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')
   mkdir "$home/cache/coxswain/buildkit"
   cp -a "$buildkit" "$home/cache/coxswain/buildkit/"
   [[ $1 != user* ]] || chown -hR 4321:4321 "$home/cache"

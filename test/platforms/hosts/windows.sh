@@ -15,7 +15,7 @@ fi
 ip link set lo up
 work=$(mktemp -d /var/tmp/coxswain-windows.XXXXXX)
 trap 'wineserver --kill --wait || true; rm -rf "$work"' EXIT; trap 'exit 143' TERM INT
-npx esbuild test/platforms/hosts/windows-user.ts --bundle --platform=node --log-level=warning --outfile="$work/user.cjs"
+test/support/bundle.sh test/platforms/hosts/windows-user.ts --outfile="$work/user.cjs"
 # Node.js needs Windows 10.
 [ -e "$WINEPREFIX/.complete" ] || { wine winecfg -v win10; touch "$WINEPREFIX/.complete"; }
 # Wine's Node.js cannot use the pipes of Linux, so its output goes through a file.

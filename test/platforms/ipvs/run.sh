@@ -49,7 +49,7 @@ cp -r "$from"/kernel/{net,lib,crypto,arch} "$root/$modules/kernel/"
 cp "$from"/modules.{builtin,order} "$root/$modules/"
 depmod -b "$root" "${kernel#linux-image-}"
 cp dist/coxswain/{start.cjs,kube-proxy.cjs,kube-proxy.cache} "$root/test/coxswain/"
-npx esbuild test/platforms/ipvs/guest.ts test/platforms/ipvs/agent.ts --bundle --platform=node --target=node26 --format=cjs --log-level=error --outdir="$root/test" --out-extension:.js=.cjs
+test/support/bundle.sh test/platforms/ipvs/guest.ts test/platforms/ipvs/agent.ts --log-level=error --outdir="$root/test" --out-extension:.js=.cjs
 cat > "$root/init" << END
 #!/bin/sh
 export PATH=$(dirname "$node"):/usr/sbin:/usr/bin

@@ -92,7 +92,7 @@ check_nfs() {
 # Copies the runner of "make ecosystem" to an installed package, and the substitutes of PROJECTS to root's home.
 install_ecosystem() { # install_ecosystem PACKAGE HOME
   local project kind directory
-  npx esbuild test/upstream/ecosystem/main.ts --bundle --platform=node --log-level=error "--outfile=$1/test/upstream/ecosystem.cjs"
+  test/support/bundle.sh test/upstream/ecosystem/main.ts --log-level=error "--outfile=$1/test/upstream/ecosystem.cjs"
   install -D -t "$1/.cache/clients" .cache/clients/{kubectl,helm}
   for kind in IMAGES MANIFESTS; do
     mkdir "$2/$kind"
@@ -111,7 +111,7 @@ run_ecosystem() {
 # Copies the runner of "make conformance" to an installed package, and the suite and its images to root's home.
 install_conformance() { # install_conformance PACKAGE HOME
   local image
-  npx esbuild test/upstream/conformance/main.ts --bundle --platform=node --log-level=error \
+  test/support/bundle.sh test/upstream/conformance/main.ts --log-level=error \
     "--outfile=$1/test/upstream/conformance.cjs"
   install -D "$E2E_TEST" "$2/e2e/e2e.test"
   install .cache/clients/kubectl "$2/e2e/"

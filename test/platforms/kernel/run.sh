@@ -45,7 +45,7 @@ if [ "${IN_NETWORK:-}" != yes ]; then
   "$here/make-system.sh" "$cache/system" >"$cache/system.log" 2>&1 || { tail "$cache/system.log" >&2; exit 1; }
   test/platforms/vagrant/fetch-qemu.sh "$cache/qemu"
   [[ $* != *docker* ]] || test/support/docker/fetch-docker.sh "${COXSWAIN_CACHE:-.cache}" >/dev/null
-  [[ $* != *podman* ]] || BUILDKIT=$(node --import tsx -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')
+  [[ $* != *podman* ]] || BUILDKIT=$(node -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')
   BUILDKIT=${BUILDKIT:-} enter_network "$script" "$@"
 fi
 
@@ -60,7 +60,7 @@ make_home() { # make_home PART...
   mkdir -p "$home/bin" "$modules/coxswain/dist"
   cp -a deploy package.json "$modules/coxswain/"; cp -a dist/{coxswain,coxswain.cjs,package.json} "$modules/coxswain/dist/"
   if [[ $* =~ namespaces|nfs|ecosystem|conformance ]]; then
-    archive=$(npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs "$work" --fast)
+    archive=$(node deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs "$work" --fast)
     mkdir "$modules/coxswain-node-linux-x64"; tar -xf "$archive" --strip-components=1 -C "$modules/coxswain-node-linux-x64"
   fi
   install "$(readlink -f "$(command -v node)")" .cache/clients/kubectl "$home/bin/"

@@ -65,7 +65,7 @@ push_image() {
 publish_archives() {
   # This takes the place of "npm login".
   echo "//$npm_registry/:_authToken=rehearsal" > "$work/owner/.npmrc"
-  local publish=(env --chdir="$work/clone" npx tsx deploy/package/publish-npm.ts dist/package)
+  local publish=(env --chdir="$work/clone" node deploy/package/publish-npm.ts dist/package)
   offline owner "${publish[@]}"
   offline owner "${publish[@]}" | grep "^coxswain@$version is already published"
 }

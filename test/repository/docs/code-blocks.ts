@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-export const repository = path.resolve(__dirname, '../../..');
+export const repository = path.resolve(import.meta.dirname, '../../..');
 
 export interface CodeBlock {
   readonly document: string;

@@ -4,7 +4,7 @@ import path from 'node:path';
 import ts from 'typescript';
 import { packageRules } from '../../../pkg/layers.ts';
 
-export const root = path.resolve(__dirname, '../../..');
+export const root = path.resolve(import.meta.dirname, '../../..');
 
 export interface SourceFile {
   /** Relative to the repository, with forward slashes. */

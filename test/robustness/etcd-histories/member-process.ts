@@ -58,7 +58,7 @@ export class MemberProcess {
       'env',
       `HISTORY_MEMBER_DIRECTORY=${directory}`,
       `HISTORY_DELAYS_THREADS=${delaysThreads}`,
-      `NODE_OPTIONS=--require ${JSON.stringify(path.join(__dirname, 'preload.cjs'))}`,
+      `NODE_OPTIONS=--require ${JSON.stringify(path.join(import.meta.dirname, 'preload.cjs'))}`,
       process.execPath,
       ...program,
       ...memberFlags(settings).filter((flag) => !flag.startsWith('--listen-peer-urls')),

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { mustRun } from '../../../pkg/host/run-command.ts';
 import { enter, hold, release, type Holder } from './namespaces.ts';
 
-const repository = path.resolve(__dirname, '../../..');
+const repository = path.resolve(import.meta.dirname, '../../..');
 
 /** Disks contain absolute paths, so every run mounts its files here, in its own namespace. */
 export const mountPoint = '/var/tmp/coxswain-faults';

@@ -126,7 +126,7 @@ export class User {
     if (!isInstalled) return void (await laptop.root('rm -r node_modules'));
     await laptop.store.provide('node-archive', () =>
       laptop.root(`mkdir built unpacked
-        archive=$("$repository"/{node_modules/.bin/tsx,deploy/package/build-node-package.ts} \\
+        archive=$(node "$repository"/deploy/package/build-node-package.ts \\
           "$repository"/{.coxswain/cache,dist/coxswain.cjs} built --fast)
         tar -xf "$archive" --strip-components=1 -C unpacked; rm -r built; mv $own/unpacked $store/node-archive`),
     );

@@ -4,10 +4,10 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { buildSync } from 'esbuild';
 import { CurrentInput } from './current-input.ts';
 import { targets } from './targets.ts';
 import type { Assignment, Finding } from './worker.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 const outputDirectory = path.resolve('.cache/fuzz');
 const workerFile = path.join(outputDirectory, `worker-${process.pid}.cjs`);
@@ -56,7 +56,7 @@ function print(target: string, { input, report }: Finding): void {
   const lines = report.split('\n').map((line) => line.slice(0, 400));
   process.stdout.write(`FAIL ${target}: ${lines.slice(0, 9).join('\n')}\n`);
   process.stdout.write(
-    `  to repeat it with the source lines: npx tsx test/robustness/fuzz/main.ts --only=${target} --replay=${path.relative('.', file)}\n`,
+    `  to repeat it with the source lines: node test/robustness/fuzz/main.ts --only=${target} --replay=${path.relative('.', file)}\n`,
   );
 }
 
@@ -69,13 +69,13 @@ async function main(): Promise<void> {
   if (names.some((name) => !Object.hasOwn(targets, name)))
     throw new Error(`--only: the targets are ${Object.keys(targets).join(', ')}`);
   mkdirSync(outputDirectory, { recursive: true });
-  const bundle = {
-    bundle: true,
-    platform: 'node',
+  bundleProgram({
     sourcemap: values.replay !== undefined && 'inline',
     sourcesContent: false,
-  } as const;
-  buildSync({ ...bundle, entryPoints: ['test/robustness/fuzz/worker.ts'], outfile: workerFile, logLevel: 'error' });
+    entryPoints: ['test/robustness/fuzz/worker.ts'],
+    outfile: workerFile,
+    logLevel: 'error',
+  });
   process.on('exit', () => rmSync(workerFile));
   const replay = values.replay === undefined ? undefined : readFileSync(values.replay);
   const totals = { inputs: 0, findings: 0 };

@@ -21,7 +21,7 @@ interface Sample {
   readonly object: JsonObject;
 }
 
-const samplesFile = path.join(__dirname, '../../../pkg/api/kinds/testdata/rules.yaml');
+const samplesFile = path.join(import.meta.dirname, '../../../pkg/api/kinds/testdata/rules.yaml');
 
 function scalar({ name, type }: FieldRow, index: number, variant: string): JsonValue {
   if (type === 'bool') return true;

@@ -23,7 +23,7 @@ export class LimitedProcess {
   #log = '';
 
   constructor(cpuSeconds: number, argumentsFor: (directory: string) => readonly string[], heapMb = defaultHeapMb) {
-    const probe = path.join(__dirname, 'stall-probe.cjs');
+    const probe = path.join(import.meta.dirname, 'stall-probe.cjs');
     const node = [process.execPath, `--max-old-space-size=${heapMb}`, '--require', probe];
     const command = [...node, ...argumentsFor(this.directory)];
     this.#child = spawn('sh', ['-c', `ulimit -t ${cpuSeconds}; exec "$@"`, 'sh', ...command], {

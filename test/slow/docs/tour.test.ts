@@ -14,7 +14,7 @@ asRoot(
 ${blockOf(tour, 'node --inspect').replace(/ &$/gm, ' 2>> .cache/tour/log &')}
 until grep -q 'bootstrap objects written' .cache/tour/log; do sleep 0.2; done
 ${request}
-npx tsx test/repository/docs/stop-in-create.ts ${shellQuote(request)}
+node test/repository/docs/stop-in-create.ts ${shellQuote(request)}
 kill %1 %2
 wait %1 %2
 echo ended`;

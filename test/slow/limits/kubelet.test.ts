@@ -1,13 +1,11 @@
 import path from 'node:path';
-import { buildSync } from 'esbuild';
 import { LimitedProcess } from '../../robustness/limits/limited-process.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 const outfile = path.resolve(__dirname, '../../../.cache/test-programs/kubelet-inputs.cjs');
 beforeAll(() => {
-  buildSync({
+  bundleProgram({
     entryPoints: [path.join(__dirname, '../../robustness/limits/kubelet-inputs.ts')],
-    bundle: true,
-    platform: 'node',
     outfile,
   });
 });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 
-const root = path.resolve(__dirname, '../../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 const script = readFileSync(process.env['BENCH_LAUNCHER'] ?? path.join(root, 'deploy/images/coxswain.sh'), 'utf8');
 
 /**

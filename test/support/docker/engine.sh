@@ -9,7 +9,7 @@ usage() { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
 [ $# -ge 2 ] || usage
 verb=$1 work=$(readlink -m "$2"); shift 2
 fail() { printf 'engine: %s\n' "$1" >&2; exit 1; }
-sandbox() { (cd "$repository" && node --import tsx test/support/sandbox.ts "$1" "$work/sandbox"); }
+sandbox() { (cd "$repository" && node test/support/sandbox.ts "$1" "$work/sandbox"); }
 is_running() { grep -qF "/$(cat "$work/sandbox/cgroup")" "/proc/$(cat "$work/sandbox/pid")/cgroup"; } 2> /dev/null
 is_ready() { node "$here/ping.mjs" "$work/docker.sock" "$@"; }
 inside() { nsenter -t "$(cat "$work/sandbox/pid")" -m -n -p -u -i -- "$repository/deploy/node/join.sh" "$@"; }

@@ -1,5 +1,5 @@
 /**
- * Usage: tsx fetch-node-docker.ts DIRECTORY
+ * Usage: node fetch-node-docker.ts DIRECTORY
  *
  * Unpacks the Docker Engine that nodes get, unless it is there. DIRECTORY/helpers gets the programs that the engine
  * and its sandbox start, so that the host needs none of them. Run "coxswain internal build-images" first.
@@ -21,7 +21,7 @@ async function fetchDocker(target: string): Promise<void> {
 async function linkHelpers(target: string): Promise<void> {
   await unpackPinned(runcPackages, path.join(target, 'runc'));
   const nodePrograms = path.resolve('.coxswain/cache/rootfs/usr/bin');
-  const withOwnLibraries = path.join(__dirname, 'node-program.sh');
+  const withOwnLibraries = path.join(import.meta.dirname, 'node-program.sh');
   const programs = {
     containerd: path.join(nodePrograms, 'containerd'),
     'containerd-shim-runc-v2': path.join(nodePrograms, 'containerd-shim-runc-v2'),

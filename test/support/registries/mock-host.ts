@@ -8,7 +8,7 @@ import type { CommandOptions, CommandResult } from '../../../pkg/cluster-model/c
 import { mustRun, runCommand } from '../../../pkg/host/run-command.ts';
 import { mockNames } from './mock-registries.ts';
 
-const repository = path.resolve(__dirname, '../../..');
+const repository = path.resolve(import.meta.dirname, '../../..');
 const coxswain = [process.execPath, path.join(repository, 'dist/coxswain/start.cjs')];
 
 /** The registries' address, from a range for documentation. */
@@ -71,7 +71,7 @@ export class MockHost {
       ...['-keyout', path.join(directory, 'key.pem'), '-out', this.caFile, '-addext', `subjectAltName=${names}`],
     ]);
     const layout = path.join(repository, '.coxswain/cache/layout');
-    const mocks = [process.execPath, '--import', 'tsx', path.join(__dirname, 'mock-internet.ts')];
+    const mocks = [process.execPath, path.join(import.meta.dirname, 'mock-internet.ts')];
     const addresses = [mockAddress, ...forbiddenAddresses].join(' ');
     const args = ['--net', '--mount', '--', 'sh', '-c', setUp, directory, addresses, ...mocks, layout, directory];
     const holder = spawn('unshare', [...args, mockAddress], { cwd: repository, stdio: ['pipe', 'pipe', 'inherit'] });

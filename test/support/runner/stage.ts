@@ -37,7 +37,7 @@ export function node(...args: readonly string[]): Command {
 }
 
 export function script(file: string, ...args: readonly string[]): Command {
-  return node('--import', 'tsx', file, ...args);
+  return node(file, ...args);
 }
 
 export function make(...args: readonly string[]): Command {

@@ -17,7 +17,7 @@ export function coverageReport(probed: readonly Probed[], version: string): stri
   const lines = [
     '# What of the Kubernetes API is served',
     '',
-    `Made by \`npx tsx test/upstream/api-coverage/run.ts\` from the OpenAPI document of a real ${version} server: each method of each path is requested from a running kube-apiserver. "Served" means that`,
+    `Made by \`node test/upstream/api-coverage/run.ts\` from the OpenAPI document of a real ${version} server: each method of each path is requested from a running kube-apiserver. "Served" means that`,
     'the server knows the operation, not that every detail of it is right: that is what `test/upstream/replay` measures.',
     '',
     '| group and version | operations | served |',

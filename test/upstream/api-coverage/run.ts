@@ -103,7 +103,7 @@ async function main(): Promise<number> {
     say(`${probed.filter(({ verdict }) => verdict.served).length} of ${probed.length} operations are served`);
     if (!process.argv.includes('--check')) writeFileSync(page, text);
     else if (!existsSync(page) || readFileSync(page, 'utf8') !== text) {
-      say(`${path.relative(root, page)} is stale: run "npx tsx test/upstream/api-coverage/run.ts"`);
+      say(`${path.relative(root, page)} is stale: run "node test/upstream/api-coverage/run.ts"`);
       return 1;
     }
     return 0;

@@ -17,7 +17,7 @@ export interface RecordedCase {
 export const binariesVersion = '1.34';
 
 export function recordedFile(version: KubernetesVersion): string {
-  return path.resolve(__dirname, `../recorded/differential/cases-${version}.jsonl.gz`);
+  return path.resolve(import.meta.dirname, `../recorded/differential/cases-${version}.jsonl.gz`);
 }
 
 /** Reads recorded cases, or the findings of a run. */

@@ -17,7 +17,7 @@ import { Webhook } from './webhook.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { binariesVersion } from './recorded-cases.ts';
 
-const repository = path.resolve(__dirname, '../../..');
+const repository = path.resolve(import.meta.dirname, '../../..');
 
 export interface SessionPair {
   readonly upstream: Session;

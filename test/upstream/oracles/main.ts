@@ -30,7 +30,7 @@ function sample(): (given: OracleCase) => boolean {
 async function compare(name: string, { seed, count, record }: Options): Promise<boolean> {
   const oracle = oracles[name];
   if (oracle === undefined) throw new Error(`${name} is not one of the oracles ${Object.keys(oracles).join(', ')}`);
-  const { programs = [{ directory: __dirname, args: [`./${name}`] }] } = oracle;
+  const { programs = [{ directory: import.meta.dirname, args: [`./${name}`] }] } = oracle;
   const isKept = sample();
   const kept: string[] = [];
   const differences: string[] = [];
@@ -44,7 +44,7 @@ async function compare(name: string, { seed, count, record }: Options): Promise<
     else if (isKept(given)) kept.push(`${line}\n`);
   }
   if (record) writeFileSync(recordingOf(name), gzipSync(kept.join(''), { level: 9 }));
-  const report = path.join(__dirname, '../../../.cache/oracles', `${name}.jsonl`);
+  const report = path.join(import.meta.dirname, '../../../.cache/oracles', `${name}.jsonl`);
   mkdirSync(path.dirname(report), { recursive: true });
   writeFileSync(report, differences.join(''));
   const result = differences.length === 0 ? 'no new difference' : `${differences.length} differ; see ${report}`;

@@ -81,11 +81,11 @@ export async function differenceOf(
   return agrees ? undefined : { ...given, got };
 }
 
-export const recordingOf = (oracle: string): string => path.join(__dirname, oracle, 'recorded.jsonl.gz');
+export const recordingOf = (oracle: string): string => path.join(import.meta.dirname, oracle, 'recorded.jsonl.gz');
 
 /** Returns the recorded sample, and the cases that once differed. */
 export function recordedCases(oracle: string): readonly OracleCase[] {
-  const regressions = path.join(__dirname, oracle, 'regressions.jsonl');
+  const regressions = path.join(import.meta.dirname, oracle, 'regressions.jsonl');
   const text = String(gunzipSync(readFileSync(recordingOf(oracle))));
   const lines = (text + (existsSync(regressions) ? readFileSync(regressions, 'utf8') : '')).trimEnd().split('\n');
   return lines.map((line) => JSON.parse(line) as OracleCase);

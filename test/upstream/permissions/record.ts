@@ -18,7 +18,7 @@ import { verdictOf } from './verdict.ts';
 /**
  * Sends all requests to upstream's kube-apiserver and writes its verdicts to FILE:
  *
- *   KUBE_APISERVER_BIN=... ETCD_BIN=... npx tsx test/upstream/permissions/record.ts FILE
+ *   KUBE_APISERVER_BIN=... ETCD_BIN=... node test/upstream/permissions/record.ts FILE
  */
 interface Wire {
   readonly port: number;

@@ -75,7 +75,10 @@ const laterChanges: readonly (readonly [scenario: string, steps: string, reason:
 ];
 
 /** Both answers for each step of `laterChanges`. If they change, a run prints the step's new line. */
-export const answersIn134: readonly ReplayedStep[] = readFileSync(path.join(__dirname, 'answers-1.34.jsonl'), 'utf8')
+export const answersIn134: readonly ReplayedStep[] = readFileSync(
+  path.join(import.meta.dirname, 'answers-1.34.jsonl'),
+  'utf8',
+)
   .trimEnd()
   .split('\n')
   .map((line) => JSON.parse(line) as ReplayedStep);

@@ -84,7 +84,7 @@ export async function runCases(cases: readonly Case[], cluster: Cluster): Promis
 }
 
 function recordingPath(group: string): string {
-  return path.join(__dirname, '../recorded/streams', `${group}.jsonl`);
+  return path.join(import.meta.dirname, '../recorded/streams', `${group}.jsonl`);
 }
 
 export function readRecording(group: string): Answers {

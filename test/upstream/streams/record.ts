@@ -1,4 +1,4 @@
-// npx tsx test/upstream/streams/record.ts
+// node test/upstream/streams/record.ts
 //
 // Creates the upstream cluster of the startup benchmark, and records its answers. This needs root and `make build`.
 import { isDeepStrictEqual } from 'node:util';

@@ -13,7 +13,7 @@ import { readServerFacts } from './server-facts.ts';
 /**
  * Writes the facts of upstream's kube-apiserver to FILE:
  *
- *   KUBE_APISERVER_BIN=... npx tsx test/upstream/versions/record.ts FILE
+ *   KUBE_APISERVER_BIN=... node test/upstream/versions/record.ts FILE
  */
 async function main(file: string, apiserverProgram: string): Promise<void> {
   const [dir, clock] = [mkdtempSync(path.join(tmpdir(), 'facts-')), new SystemClock()];

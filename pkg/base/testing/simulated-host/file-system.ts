@@ -4,7 +4,7 @@ import path from 'node:path';
 
 type Call = (...args: unknown[]) => unknown;
 
-const repository = path.resolve(__dirname, '../../../..');
+const repository = path.resolve(import.meta.dirname, '../../../..');
 const readsOnly = /^(exists|l?stat|readFile|readdir)(Sync)?$/;
 const takesTwoPaths = /^(copyFile|cp|link|rename|symlink)(Sync)?$/;
 const returnsPath = /^(mkdir|mkdtemp|readlink|realpath)(Sync)?$/;

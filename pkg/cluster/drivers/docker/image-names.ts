@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
-import manifest from '../../../../package.json';
+import manifest from '../../../../package.json' with { type: 'json' };
 import { formerImageTag } from '../../../base/kubernetes-version.ts';
 import type { Installation } from '../../../host/package-directory.ts';
 import { bundleRelease } from '../../../rootfs/bundle-files.ts';

@@ -13,6 +13,6 @@ fi
 repository=$(dirname "$(readlink -f "$0")")/../../../..
 rm -rf "$directory"
 micromamba create -y -q -p "$directory" --override-channels -c conda-forge kubernetes-server=1.34.3 coredns=1.8.4
-(cd "$repository" && node --import tsx test/support/fetch-etcd.ts)
+(cd "$repository" && node test/support/fetch-etcd.ts)
 cp "$repository/.cache/etcd-tools/usr/bin/etcd" "$directory/bin/etcd.new"
 mv "$directory/bin/etcd.new" "$directory/bin/etcd"

@@ -32,7 +32,7 @@ export function upstreamProgram(name: string): string {
 }
 
 export async function fetchPrograms(): Promise<void> {
-  await mustRun(path.join(__dirname, 'fetch-programs.sh'), [environment]);
+  await mustRun(path.join(import.meta.dirname, 'fetch-programs.sh'), [environment]);
 }
 
 /**

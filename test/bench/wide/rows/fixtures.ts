@@ -56,7 +56,12 @@ export async function measureEnvtest(recorder: Recorder, assets: string): Promis
 export async function measureFixtures(recorder: Recorder, coxswain: CoxswainCommand): Promise<void> {
   const assets = await coxswain.run('envtest-assets', `--directory=${path.resolve('envtest-assets')}`);
   await measureEnvtest(recorder, assets.trim());
-  const script = [process.execPath, path.join(__dirname, 'temporary-cluster.cjs'), coxswain.checkout, coxswain.driver];
+  const script = [
+    process.execPath,
+    path.join(import.meta.dirname, 'temporary-cluster.cjs'),
+    coxswain.checkout,
+    coxswain.driver,
+  ];
   await recorder.row(
     'fixtures/library',
     'a temporary quick cluster, from startCluster() to the end of stop()',

@@ -121,7 +121,7 @@ export async function measureWebhooks(rig: Rig): Promise<void> {
 export async function measureHelm({ recorder }: Rig): Promise<void> {
   const components = recorder.sized(30);
   const release = ['bench', '--namespace=chart'];
-  const chart = [path.join(__dirname, '../chart'), `--set=components=${components}`];
+  const chart = [path.join(import.meta.dirname, '../chart'), `--set=components=${components}`];
   await recorder.step('helm/install', `helm install of ${3 * components} objects`, () =>
     run([helm, 'install', ...release, ...chart, '--create-namespace']),
   );

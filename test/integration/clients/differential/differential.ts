@@ -151,9 +151,9 @@ export async function* compareKubectls(options: DifferentialOptions): AsyncGener
   const generated = randomObjects(random, Math.ceil(count / 400));
   const nameOf = ({ kind, metadata }: JsonObject): string =>
     `${String(kind)}/${String((metadata as JsonObject)['name'])}`;
-  const rules = readFileSync(path.join(__dirname, 'commands.txt'), 'utf8');
+  const rules = readFileSync(path.join(import.meta.dirname, 'commands.txt'), 'utf8');
   const grammar = new Grammar(`${rules}\nrandom = -n random (${generated.map(nameOf).join(' | ')})`);
-  const { items } = readYaml(readFileSync(path.join(__dirname, 'cluster.yaml'))) as JsonObject;
+  const { items } = readYaml(readFileSync(path.join(import.meta.dirname, 'cluster.yaml'))) as JsonObject;
   const server = await startRecordedServer([...jsonObjects(items), ...generated]);
   const directory = realpathSync(mkdtempSync(path.join(tmpdir(), 'kubectl-differential-')));
   const leave = enterSandbox(directory, server.url);

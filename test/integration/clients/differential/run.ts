@@ -9,7 +9,7 @@ async function main(): Promise<void> {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({ options: { seed: text, count: text, seconds: text, only: text, keep: text } });
   const [seed, count] = [Number(values.seed ?? Date.now() % 1e6), Number(values.count ?? 2000)];
-  const program = path.resolve(__dirname, '../../../../.cache/clients/kubectl');
+  const program = path.resolve(import.meta.dirname, '../../../../.cache/clients/kubectl');
   if (!existsSync(program)) throw new Error(`${program} is missing: run "make deps"`);
   const kept = values.keep === undefined ? undefined : path.resolve(values.keep);
   const known = new Map(

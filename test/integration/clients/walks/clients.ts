@@ -33,8 +33,7 @@ const clientNode = (folder: string): Client => {
   return {
     name: `@kubernetes/client-node ${versionIn(path.join(path.dirname(entry), '../package.json'))}`,
     missing: missing({ '@kubernetes/client-node': entry }),
-    walk: (env) =>
-      run(process.execPath, ['--import', 'tsx', path.join(programs, 'client-node.ts'), entry], { cwd: root, env }),
+    walk: (env) => run(process.execPath, [path.join(programs, 'client-node.ts'), entry], { cwd: root, env }),
     expected: streams,
   };
 };

@@ -13,7 +13,7 @@ export interface RealTools {
   readonly utility: string;
 }
 
-const fetched = path.resolve(__dirname, '../../../../.cache/etcd-tools/usr/bin');
+const fetched = path.resolve(import.meta.dirname, '../../../../.cache/etcd-tools/usr/bin');
 const candidates: readonly Omit<RealTools, 'version'>[] = [
   { etcd: 'etcd', etcdctl: 'etcdctl', utility: 'etcdctl' },
   { etcd: path.join(fetched, 'etcd'), etcdctl: path.join(fetched, 'etcdctl'), utility: path.join(fetched, 'etcdutl') },

@@ -42,7 +42,7 @@ export function expectContractHolds(
   const { command, mocks } = runners[runner];
   const prefix = `${runner}-${handle}`;
   const names = [`${prefix}-a`, `${prefix}-b`];
-  copyFileSync(path.join(__dirname, 'contract.mjs'), path.join(project, 'contract.mjs'));
+  copyFileSync(path.join(import.meta.dirname, 'contract.mjs'), path.join(project, 'contract.mjs'));
   for (const name of names) {
     const source = `import { testContract } from './contract.mjs';\ntestContract('${handle}', '${name}', ${mocks});\n`;
     writeFileSync(path.join(project, `${name}.test.mjs`), source);

@@ -11,18 +11,16 @@ if cmp -s dist/coxswain.cjs "$bundle" && [ -e "$out/complete" ]; then exit 0; fi
 rm -rf "$out"; mkdir -p "$out/coxswain/dist"
 cp -a deploy package.json "$out/coxswain/"; cp -a dist/{coxswain,coxswain.cjs,package.json} "$out/coxswain/dist/"
 
-# tsx would look for the esbuild of arm64.
-ESBUILD_BINARY_PATH=$(node -p 'require.resolve("@esbuild/linux-x64/bin/esbuild")')
-export ESBUILD_BINARY_PATH NODE_OPTIONS="--require=\"$here/as-arm64.cjs\"" XDG_CACHE_HOME=$work/cache
+export NODE_OPTIONS="--require=\"$here/as-arm64.cjs\"" XDG_CACHE_HOME=$work/cache
 unset COXSWAIN_BUSYBOX
 
 node "$bundle" internal build-images --state-dir="$state" 2>&1 | tee "$work/build.log"
 if grep -q '^Warning: ' "$work/build.log"; then echo 'error: the nodes have a lesser component' >&2; exit 1; fi
-node --import tsx deploy/package/build-node-package.ts "$state/cache" "$bundle" "$out" --fast
+node deploy/package/build-node-package.ts "$state/cache" "$bundle" "$out" --fast
 node "$bundle" node-image --state-dir="$state"
 mv "$state/cache/node.tar" "$out/"
 
-node --import tsx test/support/docker/fetch-node-docker.ts "$out/docker"
+node test/support/docker/fetch-node-docker.ts "$out/docker"
 mkdir "$out/buildkit"
-cp -a "$(node --import tsx -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')" "$out/buildkit/"
+cp -a "$(node -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')" "$out/buildkit/"
 touch "$out/complete"

@@ -17,11 +17,11 @@ function goEnvironment(version: string): Readonly<Record<string, string>> {
 
 /** The oracle with the libraries of a Kubernetes version. */
 export function programOf(version: string): Program {
-  return { directory: __dirname, args: [compilerFlag, '.'], env: goEnvironment(version) };
+  return { directory: import.meta.dirname, args: [compilerFlag, '.'], env: goEnvironment(version) };
 }
 
 /** The versions that have a module file, oldest first. The newest may not be supported yet. */
-export const moduleVersions: readonly string[] = readdirSync(__dirname)
+export const moduleVersions: readonly string[] = readdirSync(import.meta.dirname)
   .flatMap((file) => /^(\d+\.\d+)\.mod$/.exec(file)?.[1] ?? [])
   .toSorted();
 
@@ -37,7 +37,7 @@ export function isGoInstalled(): boolean {
 type Command = 'client-go' | 'crd-server' | 'kubectl';
 
 export function commandFile(name: Command, version: KubernetesVersion): string {
-  return path.resolve(__dirname, '../../../../.cache/oracles', version, name);
+  return path.resolve(import.meta.dirname, '../../../../.cache/oracles', version, name);
 }
 
 /** Builds a program of `cmd` with the libraries of a version, and returns its path. The first build takes minutes. */
@@ -45,7 +45,7 @@ export async function buildCommand(name: Command, version: KubernetesVersion): P
   const file = commandFile(name, version);
   const linkerFlag = `-ldflags=-s -w -X k8s.io/component-base/version.gitVersion=${gitVersionOf(version)}`;
   await promisify(execFile)('go', ['build', compilerFlag, linkerFlag, '-o', file, `./cmd/${name}`], {
-    cwd: __dirname,
+    cwd: import.meta.dirname,
     env: { ...process.env, ...goEnvironment(version) },
   });
   return file;

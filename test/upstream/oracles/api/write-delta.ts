@@ -22,7 +22,7 @@ async function main(version = moduleVersions.at(-1) ?? ''): Promise<void> {
   const declared = Object.keys(types).filter((name) => typeIn(types[name], previous) !== undefined);
   const delta = apiDelta(await factsOf(previous), await factsOf(version), declared);
   const text = JSON.stringify(delta, undefined, 2);
-  const file = path.join(__dirname, `../../recorded/facts/api-delta-${version}.json.gz`);
+  const file = path.join(import.meta.dirname, `../../recorded/facts/api-delta-${version}.json.gz`);
   writeFileSync(file, gzipSync(text, { level: 9 }));
   process.stdout.write(`${text}\n`);
 }

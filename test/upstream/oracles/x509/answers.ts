@@ -17,7 +17,7 @@ import type { Answers, KnownDifferences, Program } from '../oracle.ts';
 
 /** The library is part of Go, and Go 1.27 answers differently. Go downloads this version if another is installed. */
 export const programs: readonly Program[] = [
-  { directory: path.dirname(__dirname), args: ['./x509'], env: { GOTOOLCHAIN: 'go1.26.8' } },
+  { directory: path.dirname(import.meta.dirname), args: ['./x509'], env: { GOTOOLCHAIN: 'go1.26.8' } },
 ];
 
 const bytesOf = (base64: string): Buffer => Buffer.from(base64, 'base64');

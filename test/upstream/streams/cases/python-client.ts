@@ -12,7 +12,7 @@ const batches = new WeakMap<Cluster, Promise<readonly Answer[]>>();
 
 async function makeCalls({ kubeconfig, nodeName }: Cluster): Promise<readonly Answer[]> {
   const input = JSON.stringify(calls.map((call) => withNodeName(call, nodeName)));
-  const output = await mustRun(python, [path.join(__dirname, 'python_client.py'), kubeconfig], { input });
+  const output = await mustRun(python, [path.join(import.meta.dirname, 'python_client.py'), kubeconfig], { input });
   const results = JSON.parse(output) as readonly { readonly body?: string }[];
   return results.map(({ body, ...result }) => (body === undefined ? result : { ...result, ...bodyAnswer(body) }));
 }

@@ -1,0 +1,3 @@
+import type pretty from 'pino-pretty';
+
+export function loadPinoPretty(): typeof pretty;
