@@ -50,12 +50,14 @@ export class TestCluster {
     return new TestCluster({ ...this.#options, name, home: this.home });
   }
 
-  /** Returns the whole command line of a `coxswain` command for this cluster. */
-  command(args: readonly string[]): readonly [program: string, ...args: string[]] {
+  /** Returns the whole command line of a `coxswain` command for this cluster. Another built checkout can run it. */
+  command(args: readonly string[], otherCheckout?: string): readonly [program: string, ...args: string[]] {
     const { user, wrapper = [] } = this.#options;
     const assignments = Object.entries(this.variables).map(([name, value]) => `${name}=${value}`);
-    // A simulated user cannot read the checkout, and has the build on its PATH.
-    const program = user === undefined || user.checkout === repository ? [process.execPath, cli] : ['coxswain'];
+    // A simulated user has the checkout and Node.js at other paths.
+    const isSimulated = user !== undefined && user.checkout !== repository;
+    const start = path.join(otherCheckout ?? user?.checkout ?? repository, path.relative(repository, cli));
+    const program = [isSimulated ? 'node' : process.execPath, start];
     const command = ['env', ...assignments, ...wrapper, ...program, ...args] as const;
     return user?.command(command) ?? command;
   }

@@ -56,6 +56,8 @@ export interface SampleOptions {
   readonly layer?: SampleLayer;
   readonly architecture?: string;
   readonly created?: string;
+  /** The settings of the image's containers, such as `Volumes`. */
+  readonly config?: object;
   /** The image specification lets an index leave its media type to the Content-Type header. */
   readonly isUntyped?: boolean;
 }
@@ -66,7 +68,7 @@ export function sampleImage(id: string, options: SampleOptions = {}): SampleImag
   const { created = '2026-01-01T00:00:00Z' } = options;
   const layers = [...below, layer];
   const rootfs = { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) };
-  const settings = { architecture, os: 'linux', created, config: { Cmd: ['sh'] }, rootfs };
+  const settings = { architecture, os: 'linux', created, config: { Cmd: ['sh'], ...options.config }, rootfs };
   const config = sampleBlob(settings, 'application/vnd.oci.image.config.v1+json');
   const parts = { config: descriptorOf(config), layers: layers.map(descriptorOf) };
   const manifest = sampleBlob({ schemaVersion: 2, mediaType: manifestType, ...parts }, manifestType);
