@@ -38,7 +38,7 @@ export async function buildDashboard() {
     splitting: true,
     format: 'esm',
     platform: 'browser',
-    target: ['chrome111', 'firefox115', 'safari16.4'],
+    target: ['chrome145', 'firefox144', 'safari26.2'],
     minify: true,
     legalComments: 'none',
     logLevel: 'warning',

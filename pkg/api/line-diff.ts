@@ -2,7 +2,6 @@
  * Unified diffs as Python's difflib and its ports compute them: the longest common run of lines first, then the parts
  * before and after it. That search is quadratic, so a quicker one takes over in large texts with many changes.
  */
-import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import { spend } from '../base/work.ts';
 import { type LineRanges, type LineMatch, quickMatches } from './quick-line-matches.ts';
 
@@ -57,7 +56,7 @@ function matchingRuns(a: readonly string[], b: readonly string[]): readonly Line
 
 function placesOf(lines: readonly string[]): ReadonlyMap<string, readonly number[]> {
   const places = new Map<string, number[]>();
-  for (const [index, line] of lines.entries()) getOrCompute(places, line, () => []).push(index);
+  for (const [index, line] of lines.entries()) places.getOrInsertComputed(line, () => []).push(index);
   if (lines.length >= popularLinesFrom)
     for (const [line, indexes] of places) if (indexes.length > Math.floor(lines.length / 100) + 1) places.delete(line);
   return places;

@@ -1,6 +1,5 @@
 /** Rules that most kinds share for what a client may set on create, on update and through /status. */
 import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
-import { merged } from '../base/merged.ts';
 import type { KindBehavior } from './behavior.ts';
 import { metadataOf } from './meta/accessors.ts';
 import { sameTyped } from '../base/same-json.ts';
@@ -24,12 +23,12 @@ export interface StrategyOptions {
 }
 
 export function withMetadata(object: JsonObject, changes: JsonObject): JsonObject {
-  return { ...object, metadata: merged(metadataOf(object), changes) };
+  return { ...object, metadata: { ...metadataOf(object), ...changes } };
 }
 
 /** Returns the object with these fields set or, where the value is undefined, removed. */
 export function withMembers(object: JsonObject, members: Readonly<Record<string, JsonValue | undefined>>): JsonObject {
-  const next = merged(object, members);
+  const next = { ...object, ...members };
   for (const key in next)
     if (next[key] === undefined)
       return Object.fromEntries(Object.entries(next).filter(([, value]) => value !== undefined));

@@ -1,4 +1,3 @@
-import { groupBy } from '../base/collections/group-by.ts';
 import { CheckError } from './check-options.ts';
 import { buildPlans, causeOf, type Plan, selectPlans } from './plans.ts';
 import {
@@ -176,7 +175,7 @@ export class FaultCheck {
       }),
     );
     this.#results.plansPerMinute = Math.round((plans.length * 60_000) / (performance.now() - startMs));
-    const groups = groupBy(results.flat(), ([, result]) => signatureOf(result));
+    const groups = Map.groupBy(results.flat(), ([, result]) => signatureOf(result));
     return [...groups.values()];
   }
 

@@ -1,5 +1,4 @@
 import type { Clock } from '../base/clock.ts';
-import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import type { ApiClient, TokenSource } from '../client/api-client.ts';
 import { hasCode, ignoreCodes } from '../client/client-error.ts';
 import { serviceAccounts } from '../client/resources.ts';
@@ -31,7 +30,7 @@ export class ServiceAccountClients {
   }
 
   clientOf(account: string): ApiClient {
-    return getOrCompute(this.#clients, account, () => this.#anonymous.withToken(this.#tokenSource(account)));
+    return this.#clients.getOrInsertComputed(account, () => this.#anonymous.withToken(this.#tokenSource(account)));
   }
 
   #tokenSource(account: string): TokenSource {

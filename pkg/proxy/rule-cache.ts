@@ -1,4 +1,3 @@
-import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import type { RenderOptions } from './render-options.ts';
 import type { ServicePortModel } from './service-model.ts';
 
@@ -17,6 +16,6 @@ export class RuleCache<T extends object> {
     if (text !== this.#options) this.#rules = new WeakMap();
     this.#options = text;
     const rules = this.#rules;
-    return (port, make) => getOrCompute(rules, port, make);
+    return (port, make) => rules.getOrInsertComputed(port, make);
   }
 }

@@ -1,5 +1,4 @@
 import type { Features } from '../api/features/features.ts';
-import { groupBy } from '../base/collections/group-by.ts';
 import { sameJson } from '../base/same-json.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { keyOf } from '../client/resource.ts';
@@ -193,7 +192,7 @@ export class ClusterCache {
 
   /** Orders nodes by name within a zone, alternating between zones. */
   #reorder(): void {
-    const zones = groupBy([...this.#nodes.keys()].sort(), (name) => zoneOf(this.#nodes.get(name) as Node));
+    const zones = Map.groupBy([...this.#nodes.keys()].sort(), (name) => zoneOf(this.#nodes.get(name) as Node));
     const columns = [...zones.values()];
     const names = Array.from({ length: Math.max(0, ...columns.map(({ length }) => length)) }, (_, row) =>
       columns.flatMap((column) => column[row] ?? []),

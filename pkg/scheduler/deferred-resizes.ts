@@ -3,7 +3,6 @@ import type { Features } from '../api/features/features.ts';
 import { splitKey } from '../api/meta/accessors.ts';
 import { findCondition } from '../api/meta/conditions.ts';
 import { formatTime } from '../api/meta/time.ts';
-import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import type { Informer } from '../client/informer.ts';
@@ -68,7 +67,7 @@ export class DeferredResizes {
   /** Call after the cache has seen the change or the deletion of a pod. */
   podChanged(pod: Pod): void {
     const { nodeName = '' } = pod.spec;
-    if (isDeferred(pod)) getOrCompute(this.#waiting, nodeName, () => new Map<string, string>());
+    if (isDeferred(pod)) this.#waiting.getOrInsertComputed(nodeName, () => new Map<string, string>());
     this.nodeChanged(nodeName);
   }
 

@@ -1,13 +1,12 @@
 /** Copies single files out of the node disks of a cluster snapshot, without root and without GNU tar. */
 import { mkdirSync, truncateSync, writeFileSync, closeSync, openSync, writeSync } from 'node:fs';
 import path from 'node:path';
-import type { Duplex, Readable } from 'node:stream';
-import * as zlib from 'node:zlib';
+import type { Readable } from 'node:stream';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { Parser } from 'tar/parse';
 import type { ReadEntry } from 'tar/read-entry';
 import { must } from '../base/assert.ts';
-import { errorMessage, isNotFound } from '../base/errors.ts';
-import { outputOf } from '../base/archive/extract-tar.ts';
+import { errorMessage } from '../base/errors.ts';
 import { memberStream } from './archive.ts';
 import type { ClusterFile, Compression } from './cluster-file.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
@@ -15,10 +14,7 @@ import { damaged, SavedFileError } from './saved-file-error.ts';
 const blockBytes = 512;
 
 function decompress(compression: Compression, input: Readable): AsyncIterable<Buffer> {
-  // Node.js has zstd since 22.15.
-  const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Duplex };
-  const stream = compression === 'gzip' ? zlib.createGunzip() : createZstdDecompress?.();
-  if (stream === undefined) return outputOf(['zstd', '-dc'], input);
+  const stream = compression === 'gzip' ? createGunzip() : createZstdDecompress();
   return input.on('error', (err) => stream.destroy(err)).pipe(stream);
 }
 
@@ -90,8 +86,7 @@ export async function extractDiskFiles(
     }
     if (failure === undefined) parser.end();
   } catch (cause) {
-    const fix = 'install zstd';
-    failure = isNotFound(cause) ? new SavedFileError(`${file} is compressed with zstd`, fix, { cause }) : cause;
+    failure = cause;
   }
   if (failure === undefined) return names;
   const isSystemError = typeof failure === 'object' && failure !== null && 'syscall' in failure;

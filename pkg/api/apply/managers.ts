@@ -5,7 +5,6 @@
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { merged } from '../../base/merged.ts';
 import { parseTime } from '../meta/time.ts';
 import { hasNoFields, union, type FieldSet } from './field-set.ts';
 import { formatFields, parseFields, type FieldsFormat } from './fields-v1.ts';
@@ -99,16 +98,15 @@ export function decodeManagers(entries: JsonValue | undefined): Managers | undef
 /** Returns undefined when there are no managers, so that the field is left out. */
 export function encodeManagers(managers: Managers, format?: FieldsFormat): readonly JsonObject[] | undefined {
   if (managers.size === 0) return undefined;
-  return [...managers.values()].sort(compareOwnerships).map(({ name, apiVersion, fields, time, stored }) =>
-    merged(name.manager === '' ? {} : { manager: name.manager }, {
-      operation: name.operation,
-      apiVersion,
-      ...(time === undefined ? {} : { time }),
-      fieldsType: 'FieldsV1',
-      fieldsV1: stored?.fields === fields ? stored.fieldsV1 : formatFields(fields, format),
-      ...(name.subresource === '' ? {} : { subresource: name.subresource }),
-    }),
-  );
+  return [...managers.values()].sort(compareOwnerships).map(({ name, apiVersion, fields, time, stored }) => ({
+    ...(name.manager === '' ? {} : { manager: name.manager }),
+    operation: name.operation,
+    apiVersion,
+    ...(time === undefined ? {} : { time }),
+    fieldsType: 'FieldsV1',
+    fieldsV1: stored?.fields === fields ? stored.fieldsV1 : formatFields(fields, format),
+    ...(name.subresource === '' ? {} : { subresource: name.subresource }),
+  }));
 }
 
 function seconds(time: string | undefined): number {

@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { perFeatures, type Features } from '../features/features.ts';
 import type { KindBehavior } from '../behavior.ts';
 import {
@@ -161,7 +160,7 @@ export function behaviorOf(group: string, version: string, kind: string, feature
   const entry = byVersion[`${group}/${version}/${kind}`] ?? byKind[`${group}/${kind}`];
   if (entry === undefined) return undefined;
   const built = builtBehaviors(features);
-  return getOrCompute(built, entry, () => {
+  return built.getOrInsertComputed(entry, () => {
     const own = droppingGatedFields(kind, typeof entry === 'function' ? entry(features) : entry, features);
     return withCidrFields.has(kind) ? allowingLegacyCidrs(own, features) : own;
   });

@@ -2,7 +2,6 @@ import type { Features } from '../../api/features/features.ts';
 import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
 import { withEmptyFields } from '../../api/decode/empty-fields.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { sameMeaning } from '../../api/same-meaning.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import type { GroupVersionKind } from '../../generated/types/meta-v1.ts';
@@ -140,7 +139,7 @@ export class ReviewedRequest {
   }
 
   view(match: ReviewedResource): Promise<View> {
-    return getOrCompute(this.#views, match, () => this.#view(match));
+    return this.#views.getOrInsertComputed(match, () => this.#view(match));
   }
 
   async #view(match: ReviewedResource): Promise<View> {

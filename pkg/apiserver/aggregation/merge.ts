@@ -1,5 +1,4 @@
 import { at } from '../../api/behavior.ts';
-import { groupBy } from '../../base/collections/group-by.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
 
@@ -20,7 +19,7 @@ function ordered(versions: readonly RemoteVersion[]): readonly RemoteVersion[] {
 }
 
 function byGroup(remote: readonly RemoteVersion[]): readonly (readonly [string, readonly RemoteVersion[]])[] {
-  const groups = groupBy(remote, ({ group }) => group);
+  const groups = Map.groupBy(remote, ({ group }) => group);
   return [...groups].map(([group, versions]) => [group, ordered(versions)]);
 }
 

@@ -1,6 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { sentIssuers, validChains, type ChainValidity } from '../../pki/chains.ts';
 
 const clientAuthUsage = '1.3.6.1.5.5.7.3.2';
@@ -50,13 +49,13 @@ export class CertificateVerifier {
   }
 
   #chains(certificate: X509Certificate): readonly ChainValidity[] {
-    return getOrCompute(this.#ofConnections, certificate, () => this.#byFingerprint(certificate));
+    return this.#ofConnections.getOrInsertComputed(certificate, () => this.#byFingerprint(certificate));
   }
 
   #byFingerprint(certificate: X509Certificate): readonly ChainValidity[] {
     // A client may reconnect with an intermediate that it omitted before.
     const key = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256).join();
-    return getOrCompute(this.#verified, key, () =>
+    return this.#verified.getOrInsertComputed(key, () =>
       validChains(certificate, this.#cas, { usage: clientAuthUsage, chainMax }),
     );
   }

@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { compile, perCallCostLimit } from '../../cel/compile.ts';
 import { declareEnvironment, type Environment } from '../../cel/environment.ts';
 import { toCel } from '../../cel/schema/to-cel.ts';
@@ -18,7 +17,7 @@ const types: Readonly<Record<'claims' | 'user', CelType>> = { claims: claimsType
 const environments = new Map<string, Environment>();
 
 function environmentOf(over: 'claims' | 'user'): Environment {
-  return getOrCompute(environments, over, () => declareEnvironment({ variables: { [over]: types[over] } }));
+  return environments.getOrInsertComputed(over, () => declareEnvironment({ variables: { [over]: types[over] } }));
 }
 
 /** Reports whether a result type is allowed for the use of an expression. */

@@ -3,7 +3,6 @@ import { metadataOf } from '../../api/meta/accessors.ts';
 import type { Labels } from '../../api/selectors/label-selector.ts';
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../base/json.ts';
 import type { Clock } from '../../base/clock.ts';
-import { merged } from '../../base/merged.ts';
 import { randomName, type Random } from '../../base/random.ts';
 import { badRequest } from './api-error.ts';
 
@@ -97,7 +96,7 @@ export function carryMeta(object: JsonObject, old: JsonObject): JsonObject {
     carried['deletionTimestamp'] = now['deletionTimestamp'];
   carried['deletionGracePeriodSeconds'] =
     secondsOf(now['deletionGracePeriodSeconds']) ?? before['deletionGracePeriodSeconds'];
-  return setMeta(object, merged(carried, { resourceVersion: before['resourceVersion'] }));
+  return setMeta(object, { ...carried, resourceVersion: before['resourceVersion'] });
 }
 
 /** Removes the fields that the garbage collector and storage migration may change without further permissions. */

@@ -1,7 +1,6 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { isPlaceholder } from '../../api/placeholders.ts';
 import type { Clock } from '../../base/clock.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
@@ -219,7 +218,7 @@ export class CustomResources implements Runnable {
   #waitForOtherServersMs(definition: Definition): number {
     if (this.#deps.serverCount === 1 || isTrue(definition, 'Established')) return 0;
     const nowMs = this.#deps.clock.monotonicMs();
-    return getOrCompute(this.#establishAtMs, definition.name, () => nowMs + otherServersMs) - nowMs;
+    return this.#establishAtMs.getOrInsertComputed(definition.name, () => nowMs + otherServersMs) - nowMs;
   }
 
   async #finalize(name: string): Promise<ReconcileResult | void> {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/collections/group-by.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import type { CustomDocument } from '../../api/openapi/documents.ts';
@@ -22,7 +21,7 @@ const documentPath = ({ apiVersion }: ServedResource): string => `apis/${apiVers
 /** Returns the hash of every OpenAPI v3 document with custom kinds, by path. */
 export function customHashes(resources: readonly ServedResource[]): ReadonlyMap<string, string> {
   return new Map(
-    [...groupBy(resources, documentPath)].map(([path, own]) => [
+    [...Map.groupBy(resources, documentPath)].map(([path, own]) => [
       path,
       own.length === 1 ? hashOf(own[0] as ServedResource) : sha512Hex(own.map(hashOf).join()),
     ]),

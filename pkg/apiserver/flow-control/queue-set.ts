@@ -1,6 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Cancellation } from '../../base/signals.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { DemandIntegrator } from './demand.ts';
 
 /** The reason why a request was rejected. */
@@ -86,7 +85,13 @@ export class QueueSet {
   }
 
   #queue(index: number): Queue {
-    return getOrCompute(this.#queues, index, () => ({ index, waiting: [], executing: 0, seatsInUse: 0, nextR: 0 }));
+    return this.#queues.getOrInsertComputed(index, () => ({
+      index,
+      waiting: [],
+      executing: 0,
+      seatsInUse: 0,
+      nextR: 0,
+    }));
   }
 
   get executing(): number {

@@ -1,5 +1,4 @@
 import type { JsonObject } from '../../base/json.ts';
-import { merged } from '../../base/merged.ts';
 import type { ObjectContext } from './object-context.ts';
 import type { AdmissionAttributes, MutationRounds } from '../contracts/admission-plugin.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
@@ -33,7 +32,7 @@ export async function mutate(
 ): Promise<JsonObject> {
   const rounds: MutationRounds = { round: 0, reinvoke: false, state: new Map() };
   const running = startStep(server.clock, 'admit', attributes.operation);
-  let made = await once(server, merged(attributes, { rounds }), object, running);
+  let made = await once(server, { ...attributes, rounds }, object, running);
   if (rounds.reinvoke) made = await once(server, { ...attributes, rounds: { ...rounds, round: 1 } }, made, running);
   endStep(running);
   const before = metadataOf(object)['managedFields'];

@@ -1,5 +1,4 @@
 import type { Clock } from '../../base/clock.ts';
-import { merged } from '../../base/merged.ts';
 import { HighResolutionTime } from '../../base/tracing/high-resolution-time.ts';
 import { stopTracing } from '../../base/tracing/step-scope.ts';
 import { Ring } from '../../base/collections/ring.ts';
@@ -47,7 +46,7 @@ export class Journal implements StepRecorder {
   }
 
   wrote(made: Omit<WriteRecord, 'at'>): void {
-    const write = merged(made, { at: this.nowMs() });
+    const write = { ...made, at: this.nowMs() };
     const line = entryLine({ write });
     this.#writes.push({ line, at: write.at, revision: write.revision }, line.length);
     for (const listener of this.#listeners) listener(line);

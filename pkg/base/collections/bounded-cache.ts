@@ -41,6 +41,14 @@ export class BoundedCache<K, V> {
       if (this.#isWithinLimits()) return;
     }
   }
+  /** As in a Map, but a value that is undefined counts as missing. */
+  getOrInsertComputed(key: K, compute: () => V): V {
+    const cached = this.get(key);
+    if (cached !== undefined) return cached;
+    const value = compute();
+    this.set(key, value);
+    return value;
+  }
   delete(key: K): void {
     this.#bytes -= this.#entries.get(key)?.bytes ?? 0;
     this.#entries.delete(key);

@@ -1,6 +1,5 @@
 /**
- * The offsets of IANA time zones. As in Go, the system's database comes before the built-in one. That of the nodes'
- * Node.js is years older than Debian's.
+ * The offsets of IANA time zones. As in Go, the system's database comes before the built-in one.
  */
 import { BoundedCache } from '../collections/bounded-cache.ts';
 import { attempt } from '../errors.ts';

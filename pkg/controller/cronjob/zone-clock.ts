@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { zoneOffsets } from '../../base/time-zones/zone-offsets.ts';
 
 export interface LocalTime {
@@ -31,8 +30,7 @@ export class ZoneClock {
 
   /** `zone` is an IANA name; undefined means this process's own time zone. Throws RangeError when it is unknown. */
   static of(zone: string | undefined): ZoneClock {
-    return getOrCompute(
-      this.#known,
+    return this.#known.getOrInsertComputed(
       zone,
       () => new ZoneClock(zone === undefined ? (ms) => -new Date(ms).getTimezoneOffset() * 60_000 : offsetReader(zone)),
     );

@@ -1,5 +1,5 @@
-import { groupBy } from '../../base/collections/group-by.ts';
 import type { EndpointAddress, EndpointPort, EndpointSubset } from '../../generated/types/core-v1.ts';
+import { must } from '../../base/assert.ts';
 
 export interface Row {
   readonly address: EndpointAddress;
@@ -29,14 +29,14 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): readonly Endp
 export function groupByAddresses(rows: readonly Row[]): readonly EndpointSubset[] {
   const sorted = rows.toSorted((a, b) => compareText(a.address.ip, b.address.ip));
   const served = sorted.flatMap((row, index) => row.ports.map((port) => ({ port, row, index })));
-  const byPort = [...groupBy(served, ({ port }) => portKey(port))].sort(([a], [b]) => compareText(a, b));
-  const byAddresses = groupBy(
+  const byPort = [...Map.groupBy(served, ({ port }) => portKey(port))].sort(([a], [b]) => compareText(a, b));
+  const byAddresses = Map.groupBy(
     byPort.map(([, servers]) => servers),
     (servers) => servers.map(({ index }) => index).join(),
   );
   const subsets = [...byAddresses.values()].map((group) => ({
-    ...addressesOf(group[0].map(({ row }) => row)),
-    ports: group.map(([{ port }]) => port),
+    ...addressesOf(must(group[0], 'a group has a port').map(({ row }) => row)),
+    ports: group.map(([first]) => must(first, 'a port has a server').port),
   }));
   // A headless Service needs no ports.
   const portless = sorted.filter(({ ports }) => ports.length === 0);

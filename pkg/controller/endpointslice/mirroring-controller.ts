@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/collections/group-by.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import { endpoints, endpointSlices, services } from '../../client/resources.ts';
@@ -123,7 +122,7 @@ export const endpointSliceMirroringController: ControllerFactory = (context) => 
           reason: 'TooManyAddressesToMirror',
           message: `A max of ${addressesMax} addresses can be mirrored to EndpointSlices per Endpoints subset. ${surplus} addresses were skipped`,
         });
-      const spare = groupBy(sliceInformer.byIndex(mirrorIndex, key), identityOf);
+      const spare = Map.groupBy(sliceInformer.byIndex(mirrorIndex, key), identityOf);
       for (const slice of desired) {
         const existing = spare.get(identityOf(slice))?.shift();
         if (existing === undefined) {

@@ -1,4 +1,3 @@
-import { merged } from '../../base/merged.ts';
 import { sameTyped } from '../../base/same-json.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint } from '../../generated/types/discovery-v1.ts';
@@ -35,7 +34,7 @@ export function wantsZoneHints({ metadata: { annotations = {} } }: Service): boo
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready === true;
 
 export function sameButHints(left: readonly Endpoint[], right: readonly Endpoint[]): boolean {
-  const bare = (endpoint: Endpoint | undefined): unknown => merged(endpoint ?? {}, { hints: undefined });
+  const bare = (endpoint: Endpoint | undefined): unknown => ({ ...endpoint, hints: undefined });
   return left.length === right.length && left.every((endpoint, index) => sameTyped(bare(endpoint), bare(right[index])));
 }
 

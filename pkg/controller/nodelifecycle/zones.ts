@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/collections/group-by.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { readiness } from './node-health.ts';
 
@@ -43,7 +42,7 @@ export function isOutage(nodes: readonly Node[]): boolean {
 
 /** Returns the eviction rate of each zone, in nodes per second; 0 stops evictions. */
 export function evictionRates(nodes: readonly Node[], rates: EvictionRates): ReadonlyMap<string, number> {
-  const zones = groupBy(nodes, zoneKey);
+  const zones = Map.groupBy(nodes, zoneKey);
   const isOut = isOutage(nodes);
   return new Map(
     [...zones].map(([zone, members]) => {

@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { rollback } from '../../history/author.ts';
 import { partsOf, type Change } from '../../history/change.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
@@ -39,7 +38,7 @@ const routineResources = /^(leases\.coordination\.k8s\.io|ipaddresses\.networkin
 const known = new WeakMap<Change, Description>();
 
 function described(change: Change): Description {
-  return getOrCompute(known, change, () => {
+  return known.getOrInsertComputed(change, () => {
     const { resource } = partsOf(change.id);
     const isRestored = change.author === rollback && change.verb === 'create' && resource !== 'events';
     const description = (isRestored ? undefined : describers[resource]?.(change)) ?? describeGeneric(change);

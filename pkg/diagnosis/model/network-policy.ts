@@ -2,8 +2,6 @@ import { cidrContains, parseCidr } from '../../api/addresses.ts';
 import { servesNginxClass } from '../../api/ingress-classes.ts';
 import { nginxNamespace, proxyPods, selectsIngressNginx } from '../../api/ingress-nginx-peer.ts';
 import { selectorMatches, type Labels } from '../../api/selectors/label-selector.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
-import { groupBy } from '../../base/collections/group-by.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import type {
@@ -52,9 +50,9 @@ export function portOf({ spec }: Pod, port: number | string, protocol = 'TCP'): 
 const byNamespace = new WeakMap<Objects, ReadonlyMap<string, readonly NetworkPolicy[]>>();
 
 export function policiesIn(cluster: ClusterState, namespace: string): readonly NetworkPolicy[] {
-  const index = getOrCompute(byNamespace, cluster.of(policyResource), () => {
+  const index = byNamespace.getOrInsertComputed(cluster.of(policyResource), () => {
     const policies = objectsOf<NetworkPolicy>(cluster, policyResource).map(([, policy]) => policy);
-    return groupBy(policies, ({ metadata }) => metadata.namespace ?? '');
+    return Map.groupBy(policies, ({ metadata }) => metadata.namespace ?? '');
   });
   return index.get(namespace) ?? [];
 }

@@ -2,7 +2,6 @@ import { quantityToNumber } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
 import { fitsNode } from '../../api/selectors/node-affinity.ts';
 import { findToleration, findUntoleratedTaint } from '../../api/tolerations.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import type { Pod, Taint } from '../../generated/types/core-v1.ts';
 import { untranslated, type Text } from '../model/language.ts';
 import type { NodeView, Model } from '../model/model.ts';
@@ -59,7 +58,7 @@ const requests = new WeakMap<Pod, readonly (readonly [string, number])[]>();
 
 /** Cached, because the same pod is checked against every node. */
 function requestsOf(pod: Pod): readonly (readonly [string, number])[] {
-  return getOrCompute(requests, pod, () =>
+  return requests.getOrInsertComputed(pod, () =>
     Object.entries({ ...podRequests(pod), pods: '1' })
       .map(([resource, amount]) => [resource, quantityToNumber(amount)] as const)
       .filter(([, amount]) => amount > 0),

@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { covers, intervalOf, isPermissionRange, mergeIntervals, type Interval } from './key-ranges.ts';
 import { rootRole, type AuthState, type Key, type Permission, type Role, type User } from './types.ts';
 import { AuthError, rootUser, type Caller, type AccessRules } from '../server/access-rules.ts';
@@ -193,7 +192,7 @@ export class AuthStore implements AccessRules {
     return user;
   }
   #grantsOf(user: User): Grants {
-    return getOrCompute(this.#grants, user.name, () => {
+    return this.#grants.getOrInsertComputed(user.name, () => {
       const permissions = user.roles.flatMap((role) => this.#roles.get(role)?.permissions ?? []);
       return {
         read: mergeIntervals(permissions.filter(({ kind }) => kind !== 'WRITE')),

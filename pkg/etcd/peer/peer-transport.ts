@@ -1,5 +1,4 @@
 import type { Client } from '@grpc/grpc-js';
-import { groupBy } from '../../base/collections/group-by.ts';
 import type { Message } from '../raft/types.ts';
 import type { MessageTransport, Peer } from '../server/raft-node.ts';
 import { PeerLink, type PeerLinkOptions } from './peer-link.ts';
@@ -65,7 +64,7 @@ export class PeerTransport implements MessageTransport {
   }
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
-    const byPeer = groupBy(messages, (message) => message.to);
+    const byPeer = Map.groupBy(messages, (message) => message.to);
     for (const [peer, batch] of byPeer) this.#links.get(peer)?.send(batch);
   }
   close(): void {

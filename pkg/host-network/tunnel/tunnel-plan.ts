@@ -25,7 +25,7 @@ export function tunnelLinkOf(stateDirectory: string): string {
 
 /** An abstract socket leaves no file, and belongs to one network namespace, as the link does. */
 export function tunnelSocketOf(stateDirectory: string): string {
-  // Node.js 20 pads the name to this length, and later versions do not.
+  // The name fills the whole address, so it is the same whether or not the other side's runtime pads it.
   return `\0${tunnelLinkOf(stateDirectory)}-tunnel`.padEnd(108, '\0');
 }
 

@@ -11,6 +11,7 @@ import { isFullDisk } from '../../cluster-model/state/disk-full.ts';
 import { fileRange, indexArchive, memberName, readArchive, type SourceFiles } from './archive-files.ts';
 import { isImageId } from '../oci/layout-index.ts';
 import type { Staging } from './staging.ts';
+import { createZstdDecompress } from 'node:zlib';
 
 /** An archive, an OCI layout or the name of an engine's image, or else a stream of an archive. */
 export type ImageSource = string | Readable;
@@ -40,7 +41,7 @@ export function sourceError(problem: string, cause?: unknown): ClusterError {
 }
 
 /** Runs a command and passes its output to `read`. Throws with the last line of its error output if it fails. */
-export async function readOutput<Result>(
+async function readOutput<Result>(
   [program = '', ...args]: readonly string[],
   env: Environment,
   read: (output: Readable) => Promise<Result>,
@@ -62,7 +63,7 @@ export async function readOutput<Result>(
   return result.value;
 }
 
-/** Detects a file's compression from its first bytes. The result is also the name of the decompressor. */
+/** Detects a file's compression from its first bytes. Node.js reads the first two, and the others name a program. */
 export async function compressionOf(file: string): Promise<'gzip' | 'zstd' | 'xz' | 'bzip2' | undefined> {
   const handle = await open(file);
   const { buffer } = await handle.read(Buffer.alloc(4), 0, 4, 0).finally(() => handle.close());
@@ -77,6 +78,7 @@ async function readArchiveFile(file: string, { staging, env, signal }: OpenOptio
   const indexed = isSeekable && compression === undefined ? await indexArchive(file) : undefined;
   if (indexed !== undefined) return indexed;
   if (compression === undefined || compression === 'gzip') return readArchive(createReadStream(file), staging);
+  if (compression === 'zstd') return readArchive(createReadStream(file).compose(createZstdDecompress()), staging);
   return readOutput([compression, '-dc', '--', file], env, (output) => readArchive(output, staging), signal);
 }
 

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { parseJson } from '../../api/decode/json-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
@@ -11,7 +11,6 @@ import {
   archivePrefix,
   compressionOf,
   openSource,
-  readOutput,
   sourceError,
   withoutPrefix,
   type ImageSource,
@@ -322,8 +321,8 @@ class SourceReader {
   async #diffId({ mediaType, digest }: Descriptor): Promise<string> {
     if (mediaType === layerType) return digest;
     const file = this.#options.staging.fileOf(digest);
-    if (mediaType?.endsWith('gzip') === true) return pipeline(createReadStream(file), createGunzip(), digestOfStream);
-    return readOutput(['zstd', '-dc', '--', file], this.#options.env, digestOfStream);
+    const decompress = mediaType?.endsWith('gzip') === true ? createGunzip() : createZstdDecompress();
+    return pipeline(createReadStream(file), decompress, digestOfStream);
   }
 }
 

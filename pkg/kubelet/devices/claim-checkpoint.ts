@@ -1,4 +1,4 @@
-import { gzipSync } from 'node:zlib';
+import { crc32 } from 'node:zlib';
 import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
 
 /** A device as its driver describes it. */
@@ -29,12 +29,6 @@ export interface DriverState {
 }
 
 const form = { kind: 'DRACheckpoint', apiVersion: 'checkpoint.dra.kubelet.k8s.io/v1' };
-
-/** Computes the IEEE CRC-32 from a gzip trailer, because Node 20 has no other API for it. */
-function crc32(text: string): number {
-  const stream = gzipSync(text, { level: 0 });
-  return stream.readUInt32LE(stream.length - 8);
-}
 
 /** Returns the checkpointed claims, or none if there is no file. Throws if it is corrupt. */
 export async function readClaims(file: string): Promise<readonly ClaimState[]> {

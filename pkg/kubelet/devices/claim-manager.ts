@@ -1,6 +1,5 @@
 import { claimEntries, claimNameOf, isReservedFor, isUsableBy } from '../../api/devices/resource-claims.ts';
 import { sleep } from '../../base/clock.ts';
-import { groupBy } from '../../base/collections/group-by.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { ClaimResource, DynamicResource } from '../../generated/grpc/kubelet.ts';
@@ -190,7 +189,7 @@ const nodeOperations = ['NodePrepareResources', 'NodeUnprepareResources'] as con
 
 /** Returns the state of each driver before it is called. */
 function driverStates(results: readonly DeviceRequestAllocationResult[]): ClaimState['DriverState'] {
-  const states = [...groupBy(results, ({ driver }) => driver)].map(([driver, devices]): [string, DriverState] => {
+  const states = [...Map.groupBy(results, ({ driver }) => driver)].map(([driver, devices]): [string, DriverState] => {
     const skipped = nodeOperations.filter((operation) =>
       devices.every(
         ({ skipNodeOperations = [] }) => skipNodeOperations.includes(operation) || skipNodeOperations.includes('*'),

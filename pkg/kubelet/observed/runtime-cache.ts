@@ -1,7 +1,6 @@
 import { pollDelayMs } from '../../base/backoff.ts';
 import { type Clock, endsWithin, type Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
@@ -180,7 +179,7 @@ export class RuntimeCache implements Runnable {
   }
 
   #markReplaced(uid: string, { id, name }: Pick<Container, 'id' | 'name'>): void {
-    getOrCompute(this.#replaced, uid, () => new Map<string, string>()).set(name, id);
+    this.#replaced.getOrInsertComputed(uid, () => new Map<string, string>()).set(name, id);
   }
 
   #withMarks(state: PodRuntimeState): PodRuntimeState {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/collections/group-by.ts';
 import { type CpuList, cpuList } from './cpu-list.ts';
 import { countGroups, type LogicalCpu, type CpuGroup, threadsPerCore } from './cpu.ts';
 
@@ -11,7 +10,7 @@ function groupsOf(
   [kind, ...inner]: readonly CpuGroup[],
 ): readonly (readonly LogicalCpu[])[] {
   if (kind === undefined) return [free];
-  const groups = groupBy(free, (cpu) => cpu[kind]);
+  const groups = Map.groupBy(free, (cpu) => cpu[kind]);
   return [...groups]
     .sort(([a, left], [b, right]) => left.length - right.length || a - b)
     .flatMap(([, group]) => groupsOf(group, inner));

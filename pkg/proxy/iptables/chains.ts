@@ -1,5 +1,3 @@
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
-
 /** The tables of chains with rules. */
 export type RuleTable = 'nat' | 'filter';
 
@@ -26,7 +24,7 @@ export class RuleLists {
 
   /** Creates the chain if it does not exist. */
   chain(table: RuleTable, name: string): string[] {
-    return getOrCompute(this.#tables[table], name, () => []);
+    return this.#tables[table].getOrInsertComputed(name, () => []);
   }
 
   has(table: RuleTable, name: string): boolean {

@@ -4,7 +4,6 @@ import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import { hasPodLevelResources, podRequests, type PodResourceOptions, type ResourceList } from '../../api/resources.ts';
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import { hostPorts, type HostPort } from '../../api/host-ports.ts';
-import { merged } from '../../base/merged.ts';
 import type { Container, Node, Pod, PodSpec } from '../../generated/types/core-v1.ts';
 
 /** Amounts by resource name: cpu in thousandths, everything else in whole units. */
@@ -92,7 +91,7 @@ function cachedAmounts(pod: Pod, options: PodResourceOptions): PodAmounts {
   const requested = amountsOf(requests);
   const assumed = assumedFor(pod.spec, requests);
   const { cpu = 0, memory = 0 } =
-    assumed === undefined ? requested : amountsOf(podRequests(pod, merged(options, { assumed })));
+    assumed === undefined ? requested : amountsOf(podRequests(pod, { ...options, assumed }));
   const amounts = { requested, scored: { cpu, memory }, ports: hostPorts(pod) };
   podAmountsCache.set(pod, amounts);
   return amounts;

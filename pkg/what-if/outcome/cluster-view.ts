@@ -4,8 +4,8 @@ import { isMirrorPod, isPodActive, isPodScheduled, podCondition } from '../../ap
 import type { ApiObject } from '../../client/resource.ts';
 import type { Snapshot } from '../../embedded/core-types.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { groupBy } from '../../base/collections/group-by.ts';
 import type { WaitingPod, Workload } from './outcome.ts';
+import { must } from '../../base/assert.ts';
 
 /** A read-only view of the objects in a snapshot. */
 export class ClusterView {
@@ -55,11 +55,13 @@ export function groupByWorkload<T>(
   items: readonly T[],
   ofItem: (item: T) => Workload,
 ): readonly (readonly [Workload, readonly T[]])[] {
-  const groups = groupBy(items, (item) => {
+  const groups = Map.groupBy(items, (item) => {
     const { kind, namespace, name } = ofItem(item);
     return `${kind} ${namespace}/${name}`;
   });
-  return [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => [ofItem(group[0]), group]);
+  return [...groups]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, group]) => [ofItem(must(group[0], 'a group has an item')), group]);
 }
 
 /** Returns the unscheduled pods that were not already unscheduled before the change. */

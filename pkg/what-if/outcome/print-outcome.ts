@@ -1,8 +1,8 @@
 import { describeLayout, alignColumns } from '../../kubectl/output/align-columns.ts';
 import { groupByWorkload } from './cluster-view.ts';
-import { groupBy } from '../../base/collections/group-by.ts';
 import { abbreviate } from './notes.ts';
 import type { BlockedPod, Outcome, ServiceOutcome, UpgradedNode, WaitingPod, Workload } from './outcome.ts';
+import { must } from '../../base/assert.ts';
 
 const nameOf = ({ kind, namespace, name }: Workload): string => `${kind} ${namespace}/${name}`;
 const count = (number: number, one: string, many = `${one}s`): string => `${number} ${number === 1 ? one : many}`;
@@ -38,18 +38,18 @@ function podRows({ moved, added, ended }: Outcome): readonly string[] {
 /** Groups by reason, which the pods of a workload usually share. */
 function waitingRows(waiting: readonly WaitingPod[]): readonly string[] {
   return groupByWorkload(waiting, ({ workload }) => workload).flatMap(([workload, pods]) =>
-    [...groupBy(pods, ({ reason }) => reason)].map(
+    [...Map.groupBy(pods, ({ reason }) => reason)].map(
       ([reason, same]) => `${nameOf(workload)}, ${count(same.length, 'pod')}: ${reason}`,
     ),
   );
 }
 
 function blockedRows(blocked: readonly BlockedPod[]): readonly string[] {
-  const reasons = groupBy(blocked, ({ reason, node, namespace }) => `${node} ${namespace} ${reason}`);
-  return [...reasons.values()].map(
-    (pods) =>
-      `${abbreviate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))} on ${pods[0].node}: ${pods[0].reason}`,
-  );
+  const reasons = Map.groupBy(blocked, ({ reason, node, namespace }) => `${node} ${namespace} ${reason}`);
+  return [...reasons.values()].map((pods) => {
+    const { node, reason } = must(pods[0], 'a group has a pod');
+    return `${abbreviate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))} on ${node}: ${reason}`;
+  });
 }
 
 const serviceRows = ({ noEndpoints, interrupted }: ServiceOutcome): readonly string[] => [

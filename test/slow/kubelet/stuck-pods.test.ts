@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { getOrCompute } from '../../../pkg/base/collections/get-or-compute.ts';
 import { pods } from '../../../pkg/client/resources.ts';
 import { criError } from '../../../pkg/cri/client/cri-error.ts';
 import type { SandboxConfig } from '../../../pkg/cri/client/messages.ts';
@@ -206,7 +205,7 @@ class Meter {
     this.#counts.set(`${pod ?? ''} ${what}`, this.count(pod ?? '', what) + 1);
   }
   #noteReason(pod: string, reason = ''): void {
-    getOrCompute(this.reasons, pod, () => new Set<string>()).add(reason);
+    this.reasons.getOrInsertComputed(pod, () => new Set<string>()).add(reason);
   }
   #isFailing(pod: string | undefined, what: string): boolean {
     const stuck = stuckPods[pod ?? ''];

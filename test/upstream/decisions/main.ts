@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { createGunzip } from 'node:zlib';
@@ -8,6 +8,7 @@ import { benches } from './benches.ts';
 import type { Recording } from './comparison.ts';
 import { knownDifferences } from './known-differences.ts';
 import { replay, type Difference } from './replay.ts';
+import { useZoneFiles } from '../../../pkg/base/time-zones/zone-offsets.ts';
 
 const root = path.resolve(process.argv[1] ?? '', '../../../..');
 const folders = (process.env['RECORDED'] ?? '').split(/\s+/).filter((folder) => folder !== '');
@@ -17,6 +18,8 @@ const shownLength = Number(process.env['WIDTH'] ?? 300);
 
 /** The recordings were made in UTC. */
 process.env['TZ'] = 'UTC';
+// Countries change their rules, so the zones are those of the recordings' time.
+useZoneFiles((name) => readFileSync(path.join(root, 'test/upstream/recorded/decisions/zoneinfo', name)));
 
 const knownCounts = new KnownCounts();
 

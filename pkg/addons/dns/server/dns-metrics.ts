@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import type { InstrumentRow } from '../../../base/metrics/instruments.ts';
 import type { Registry } from '../../../base/metrics/registry.ts';
 import type { Query, Rcode } from '../message.ts';
@@ -142,8 +141,7 @@ export class DnsMetrics {
     const type = namedTypes.has(question.type) ? question.type : 'other';
     const family = familyOf(client);
     const key = `${server} ${zone} ${transport} ${family} ${type} ${rcode} ${dnssecOk}`;
-    return getOrCompute(
-      this.#queries,
+    return this.#queries.getOrInsertComputed(
       key,
       () => new QueryMetrics({ server, zone: `${zone}.`, proto: transport, family, type, rcode }, dnssecOk),
     );

@@ -1,4 +1,3 @@
-import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import type { Attachments } from './cni-results.ts';
 import type { PolicyPod } from './policy-pod.ts';
 
@@ -14,7 +13,8 @@ export function knownPods(
   const ownerOf = new Map<string, (typeof attachments)[number]>();
   for (const attachment of attachments) for (const address of attachment.addresses) ownerOf.set(address, attachment);
   const addressesOf = new Map<string, string[]>();
-  for (const [address, { key, uid }] of ownerOf) getOrCompute(addressesOf, `${key} ${uid}`, () => []).push(address);
+  for (const [address, { key, uid }] of ownerOf)
+    addressesOf.getOrInsertComputed(`${key} ${uid}`, () => []).push(address);
   return pods.map((pod) => {
     if (pod.nodeName !== nodeName) return pod;
     const attached = addressesOf.get(`${pod.key} ${pod.uid}`) ?? addressesOf.get(`${pod.key} `);

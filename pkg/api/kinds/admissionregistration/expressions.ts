@@ -2,7 +2,6 @@
  * The variables and types of expressions in webhooks and admission policies, and their compilation: for validation when
  * they are written, and for evaluation.
  */
-import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import { newestKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { compile } from '../../../cel/compile.ts';
 import { declareEnvironment, type Environment, type LibraryVersion } from '../../../cel/environment.ts';
@@ -128,7 +127,7 @@ export function expressionEnvironment(scope: ExpressionScope): Environment {
   if (scope.variables !== undefined || scope.types !== undefined || scope.libraryVersion !== undefined)
     return declare(scope);
   const key = `${String(scope.params)} ${String(scope.authorizer)} ${String(scope.mutation === true)}`;
-  return getOrCompute(environments, key, () => declare(scope));
+  return environments.getOrInsertComputed(key, () => declare(scope));
 }
 
 function declare({

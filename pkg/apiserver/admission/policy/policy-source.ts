@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/collections/group-by.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { Mirrored, type MirrorDeps } from '../mirrored.ts';
@@ -14,7 +13,7 @@ export function bindPolicies<Body>(
   policies: readonly Policy<Body>[],
   all: readonly PolicyBinding[],
 ): readonly BoundPolicy<Body>[] {
-  const byPolicy = groupBy(all, (binding) => binding.policyName);
+  const byPolicy = Map.groupBy(all, (binding) => binding.policyName);
   return policies.flatMap((policy) => {
     const bindings = byPolicy.get(policy.name);
     return bindings === undefined ? [] : [{ policy, bindings }];

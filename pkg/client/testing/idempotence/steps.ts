@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/collections/group-by.ts';
 import { apiVersionOf, type ApiObject, keyOf, type Resource } from '../../resource.ts';
 import type { MemoryCluster } from './memory-cluster.ts';
 
@@ -100,11 +99,11 @@ function marked(object: ApiObject): ApiObject {
 export const serveOnly =
   (...resources: readonly (Resource & { readonly verbs?: readonly string[] })[]): Step =>
   ({ server }) => {
-    const versions = groupBy(resources, ({ group, version }) =>
+    const versions = Map.groupBy(resources, ({ group, version }) =>
       group === '' ? `/api/${version}` : `/apis/${group}/${version}`,
     );
     const groups = [...versions.values()].flatMap(([first]) =>
-      first.group === '' ? [] : [{ name: first.group, versions: [{ version: first.version }] }],
+      first === undefined || first.group === '' ? [] : [{ name: first.group, versions: [{ version: first.version }] }],
     );
     server.documents.set('/apis', { kind: 'APIGroupList', groups });
     for (const [path, served] of versions)

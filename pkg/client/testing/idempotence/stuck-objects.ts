@@ -1,5 +1,4 @@
 import { backoffMs } from '../../../base/backoff.ts';
-import { groupBy } from '../../../base/collections/group-by.ts';
 import { FaultyRun } from '../../../base/testing/faulty-run.ts';
 import type { Trial } from './component-idempotence.ts';
 import type { Traffic } from './component-transport.ts';
@@ -117,7 +116,7 @@ function excessesOf(refusedCall: string, cost: Cost, usual: Cost, attemptsMax: n
   const check = (what: string, count: number, limit: number): void => {
     if (count > limit) excesses.push(`${refusedCall}: ${count} ${what}, but the limit is ${limit}`);
   };
-  for (const [pathname, attempts] of groupBy(refused, (request) => request.pathname)) {
+  for (const [pathname, attempts] of Map.groupBy(refused, (request) => request.pathname)) {
     const usualCount = usual.requests.filter((each) => each.call === refusedCall && each.pathname === pathname).length;
     // A few objects can each need the same request. A request that is usually frequent is periodic.
     const isShared = /^(create|get) /.test(refusedCall) && usualCount <= objectsPerTrialMax;

@@ -1,9 +1,10 @@
+import { createPrivateKey } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
-import { opensslKeyGenerator, startEarlyKeys } from './early-keys.ts';
+import { generateRsaKey, startEarlyKeys } from './early-keys.ts';
 
 function manualGenerator() {
-  const calls: { signal: AbortSignal; finish: (key: string) => void }[] = [];
-  const generate = (signal: AbortSignal) => new Promise<string>((finish) => calls.push({ signal, finish }));
+  const calls: { finish: (key: string) => void }[] = [];
+  const generate = () => new Promise<string>((finish) => calls.push({ finish }));
   return { calls, generate };
 }
 
@@ -21,7 +22,6 @@ test('does not wait for an unfinished key', async () => {
   calls[0]?.finish('first');
   await setImmediate();
   expect(take()).toBe('first');
-  expect(calls[1]?.signal.aborted).toBe(true);
   calls[1]?.finish('late');
   await setImmediate();
   expect(calls).toHaveLength(2);
@@ -33,9 +33,12 @@ test('leaves one core to the boot', () => {
   expect(calls).toHaveLength(0);
 });
 
-test('returns no keys if OpenSSL cannot run', async () => {
-  const generate = jest.fn(opensslKeyGenerator('/nonexistent'));
-  const take = startEarlyKeys(5, generate, 2);
-  await expect(generate.mock.results[0]?.value).rejects.toThrow('cannot run');
+test('returns no keys if their generation fails', async () => {
+  const take = startEarlyKeys(5, () => Promise.reject(new Error('no entropy')), 2);
+  await setImmediate();
   expect(take()).toBe('');
+});
+
+test("a key has the size of kubeadm's default", async () => {
+  expect(createPrivateKey(await generateRsaKey()).asymmetricKeyDetails?.modulusLength).toBe(2048);
 });

@@ -1,21 +1,23 @@
 /** Generates RSA keys for `kubeadm init` while a new cluster's first node boots, which leaves all but one core idle. */
+import { generateKeyPair } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import { promisify } from 'node:util';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { currentRootfs, withOwnLibraries } from '../../../host/rootfs.ts';
-import { mustRun } from '../../../host/run-command.ts';
-import { cacheOf } from '../../../cluster-model/state/layout.ts';
 
-const processesMax = 4;
+/** The keys are generated in libuv's pool of four threads, which file operations need too. */
+const threadsMax = 3;
 
 /** Returns a private key in PEM format. */
-type KeyGenerator = (signal: AbortSignal) => Promise<string>;
+type KeyGenerator = () => Promise<string>;
 
-/** Uses the nodes' OpenSSL, which is four times as fast as the one in Node.js 20. */
-export function opensslKeyGenerator(rootfs: string): KeyGenerator {
-  const [loader, ...openssl] = withOwnLibraries(rootfs, 'usr/bin/openssl');
-  const env = { OPENSSL_CONF: '/dev/null', LD_PRELOAD: '', LD_LIBRARY_PATH: '' };
-  return (signal) => mustRun(loader, [...openssl, 'genrsa', '2048'], { env, signal });
+export async function generateRsaKey(): Promise<string> {
+  const { privateKey } = await promisify(generateKeyPair)('rsa', {
+    modulusLength: 2048,
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  });
+  return privateKey;
 }
 
 /**
@@ -23,32 +25,32 @@ export function opensslKeyGenerator(rootfs: string): KeyGenerator {
  * It returns no key twice.
  */
 export function startEarlyKeys(count: number, generate: KeyGenerator, cores = availableParallelism()): () => string {
-  const stop = new AbortController();
+  let isStopped = false;
   const keys: string[] = [];
   let startedCount = 0;
   const generateInTurn = async (): Promise<void> => {
-    while (startedCount < count && !stop.signal.aborted) {
+    while (startedCount < count && !isStopped) {
       startedCount++;
-      keys.push(await generate(stop.signal));
+      keys.push(await generate());
     }
   };
-  for (let index = 0; index < Math.min(cores - 1, processesMax); index++) {
+  for (let index = 0; index < Math.min(cores - 1, threadsMax); index++) {
     // kubeadm generates whatever is missing.
     generateInTurn().catch(() => undefined);
   }
   return () => {
-    stop.abort();
+    isStopped = true;
     return keys.splice(0).join('');
   };
 }
 
 /** Boots the nodes, and gives the first one the keys that are finished by then. */
 export async function withEarlyKeys<Booted extends { readonly control: ClusterNode }>(
-  { stateDirectory, earlyKeyCount = 0 }: { readonly stateDirectory: string; readonly earlyKeyCount?: number },
+  { earlyKeyCount = 0 }: { readonly earlyKeyCount?: number },
   boot: () => Promise<Booted>,
 ): Promise<Booted> {
   if (earlyKeyCount === 0) return boot();
-  const stop = startEarlyKeys(earlyKeyCount, opensslKeyGenerator(currentRootfs(cacheOf(stateDirectory))));
+  const stop = startEarlyKeys(earlyKeyCount, generateRsaKey);
   try {
     const booted = await boot();
     const keys = stop();

@@ -1,7 +1,6 @@
 /** The CPU, memory and other resources of a node that come with a pod's devices, in addition to its spec. */
 import { parseQuantity, type Quantity, quantityText } from '../../../api/quantity.ts';
 import { podRequests, type ResourceList } from '../../../api/resources.ts';
-import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import type { Container, ExtraNodeAllocatableResource, Pod } from '../../../generated/types/core-v1.ts';
 import type {
   Device,
@@ -55,7 +54,7 @@ export function extraResourcesFor(pod: Pod, devices: readonly UsedDevice[]): rea
       const shared = [mapping && mappedAmount(mapping, used), overhead?.perPod];
       for (const amount of shared) ofPod.add(resource, amount);
       for (const name of used.containers) {
-        const own = getOrCompute(ofContainers, name, () => ({ requests: new Totals(), limits: new Totals() }));
+        const own = ofContainers.getOrInsertComputed(name, () => ({ requests: new Totals(), limits: new Totals() }));
         own.requests.add(resource, overhead?.perContainer);
         for (const amount of [...shared, overhead?.perContainer]) own.limits.add(resource, amount);
       }
