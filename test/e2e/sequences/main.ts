@@ -26,7 +26,7 @@ const { values: flags } = parseArgs({
     release: { type: 'string', multiple: true, default: [] },
     driver: { type: 'string', default: 'namespaces' },
     'ordinary-user': { type: 'boolean', default: false },
-    replay: { type: 'string' },
+    replay: { type: 'string', multiple: true, default: [] },
     pause: { type: 'boolean', default: false },
     output: { type: 'string', default: path.join(repository, '.cache/sequences') },
   },
@@ -73,7 +73,9 @@ async function runAndReport(driver: Driver, name: string, sequence: Sequence, sh
 }
 
 function selectedSequences(releases: readonly FormerRelease[]): readonly (readonly [string, Sequence])[] {
-  if (flags.replay !== undefined) return [['replay', JSON.parse(readFileSync(flags.replay, 'utf8')) as Sequence]];
+  if (flags.replay.length > 0) {
+    return flags.replay.map((file) => [`replay-${path.parse(file).name}`, JSON.parse(readFileSync(file, 'utf8')) as Sequence]);
+  }
   const seeds = Array.from({ length: wholeNumber('seeds', 1) }, (_, index) => wholeNumber('seed', 0) + index);
   return seeds.map((seed) => [`seed-${seed}`, drawSequence(seed, { length: wholeNumber('steps', 1), releases })]);
 }
