@@ -95,7 +95,7 @@ export class TestCluster {
 
   #startCleanup(): ChildProcessByStdio<Writable, null, null> {
     const args = [this.home, ...this.command(['delete', '--all', '--force'])];
-    const script = path.join(__dirname, 'delete-on-exit.sh');
+    const script = path.join(import.meta.dirname, 'delete-on-exit.sh');
     const cleanup = spawn(script, args, { detached: true, stdio: ['pipe', 'ignore', 'inherit'] });
     cleanup.unref();
     return cleanup;

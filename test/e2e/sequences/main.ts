@@ -74,7 +74,10 @@ async function runAndReport(driver: Driver, name: string, sequence: Sequence, sh
 
 function selectedSequences(releases: readonly FormerRelease[]): readonly (readonly [string, Sequence])[] {
   if (flags.replay.length > 0) {
-    return flags.replay.map((file) => [`replay-${path.parse(file).name}`, JSON.parse(readFileSync(file, 'utf8')) as Sequence]);
+    return flags.replay.map((file) => [
+      `replay-${path.parse(file).name}`,
+      JSON.parse(readFileSync(file, 'utf8')) as Sequence,
+    ]);
   }
   const seeds = Array.from({ length: wholeNumber('seeds', 1) }, (_, index) => wholeNumber('seed', 0) + index);
   return seeds.map((seed) => [`seed-${seed}`, drawSequence(seed, { length: wholeNumber('steps', 1), releases })]);

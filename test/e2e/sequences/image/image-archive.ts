@@ -8,7 +8,8 @@ import { filesOfImage } from '../model/places.ts';
 /** Returns an OCI archive of busybox with the scripts of this directory. Its file /id holds `build`. */
 export function imageArchive(name: string, build: string): Buffer {
   const files: Record<string, string | Buffer> = {};
-  for (const script of ['change.sh', 'list.sh', 'serve.sh']) files[script] = readFileSync(path.join(__dirname, script));
+  for (const script of ['change.sh', 'list.sh', 'serve.sh'])
+    files[script] = readFileSync(path.join(import.meta.dirname, script));
   for (const [file, { text }] of Object.entries(filesOfImage)) {
     if (text === undefined) continue;
     files[`own/${file}`] = `${text}\n`;
