@@ -57,6 +57,9 @@ class SequenceRun implements AsyncDisposable {
       case 'rollback':
         if (usableCheckpoint(before, step.name) === undefined) return requireRefusal(target.cluster.perform(step));
         return target.cluster.perform(step);
+      case 'delete-checkpoint':
+        if (step.name in before.checkpoints) await target.cluster.perform(step);
+        return;
       default:
         return target.cluster.perform(step);
     }

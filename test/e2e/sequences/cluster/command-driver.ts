@@ -70,8 +70,11 @@ class CommandCluster implements DrivenCluster {
       case 'rollback':
         await run('rollback', `--to=${operation.name}`);
         return;
+      case 'delete-checkpoint':
+        await run('checkpoint', `--delete=${operation.name}`);
+        return;
       case 'stop-and-start':
-        await run('stop');
+        await run('stop', ...(operation.isForced === true ? ['--force'] : []));
         await run('start');
         return;
       case 'add-worker':

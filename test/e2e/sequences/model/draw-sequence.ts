@@ -51,6 +51,7 @@ function weights(model: Model, previous: Step | undefined): Readonly<Record<Draw
     ...common,
     checkpoint: canRollBack ? 1.5 : 12,
     rollback: ifCurrent * (canRollBack && !isAtCheckpoint ? 14 : 0.7),
+    'delete-checkpoint': ifCurrent * 0.5 * Object.keys(model.checkpoints).length,
     'restart-container': ifCurrent,
     'replace-pod': ifCurrent,
     'stop-and-start': ifCurrent * 2,
@@ -98,7 +99,7 @@ function drawPlaces(dice: Dice, model: Model): readonly string[] {
   return selected.map(({ name }) => name);
 }
 
-function drawStep(dice: Dice, model: Model, kind: DrawnKind): Step {
+function drawStep(dice: Dice, setup: Setup, model: Model, kind: DrawnKind): Step {
   // All texts have the same length, so that a file's size does not show a change.
   const text = String(model.stepNumber + 1).padStart(5, '0');
   const kill = model.release === 'current' && dice.chance(0.15) ? drawKill(dice) : {};
@@ -118,6 +119,11 @@ function drawStep(dice: Dice, model: Model, kind: DrawnKind): Step {
       const usable = checkpointNames.filter((name) => usableCheckpoint(model, name) !== undefined);
       return { kind, name: dice.pick(usable.length > 0 ? usable : checkpointNames), ...kill };
     }
+    case 'delete-checkpoint':
+      return { kind, name: dice.pick(Object.keys(model.checkpoints)) };
+    case 'stop-and-start':
+      // A quick cluster that is powered off can lose the objects of its last seconds.
+      return { kind, ...(!setup.isQuick && dice.chance(0.4) && { isForced: true }), ...kill };
     case 'change-version': {
       const position = versions.indexOf(model.version);
       return { kind, version: dice.pick(versions.filter((_, other) => Math.abs(other - position) === 1)), ...kill };
@@ -142,7 +148,12 @@ export function drawSequence(seed: number, { length, releases }: DrawOptions): S
     const step: Step =
       model.release !== 'current' && steps.length === stepsBeforeUpgrade
         ? { kind: 'upgrade', from: model.release, ...(dice.chance(0.25) && drawKill(dice)) }
-        : drawStep(dice, model, steps.length === 0 ? 'change-files' : drawKind(dice, weights(model, steps.at(-1))));
+        : drawStep(
+            dice,
+            setup,
+            model,
+            steps.length === 0 ? 'change-files' : drawKind(dice, weights(model, steps.at(-1))),
+          );
     steps.push(step);
     model = modelAfter(model, step);
   }

@@ -157,6 +157,10 @@ export function modelAfter(previous: Model, step: Step): Model {
       const checkpoint = usableCheckpoint(model, step.name);
       return checkpoint === undefined ? model : afterRollback(model, checkpoint);
     }
+    case 'delete-checkpoint': {
+      const { [step.name]: _deleted, ...checkpoints } = model.checkpoints;
+      return { ...model, checkpoints };
+    }
     case 'stop-and-start':
       return afterBoot(model);
     case 'add-worker':

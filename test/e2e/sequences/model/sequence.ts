@@ -42,8 +42,8 @@ export interface Killable {
 export type Operation = Killable &
   (
     | { readonly kind: 'load'; readonly image: ImageName; readonly build: string }
-    | { readonly kind: 'checkpoint' | 'rollback'; readonly name: string }
-    | { readonly kind: 'stop-and-start' }
+    | { readonly kind: 'checkpoint' | 'rollback' | 'delete-checkpoint'; readonly name: string }
+    | { readonly kind: 'stop-and-start'; readonly isForced?: boolean }
     | { readonly kind: 'add-worker' }
     | { readonly kind: 'change-version'; readonly version: KubernetesVersion }
     // The release creates the cluster, and runs the steps before this one.
