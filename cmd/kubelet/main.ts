@@ -21,6 +21,7 @@ import { EventClient } from '../../pkg/cri/client/event-client.ts';
 import { PullClient } from '../../pkg/cri/client/pull-client.ts';
 import { SnapshotClient } from '../../pkg/cri/client/snapshot-client.ts';
 import type { AuthConfig } from '../../pkg/generated/grpc/cri.ts';
+import { cgroupMountPath } from '../../pkg/kubelet/cgroups/limit-files.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
 import { SystemdUnits } from '../../pkg/kubelet/cgroups/systemd-units.ts';
 import { CommandShell } from '../../pkg/kubelet/contracts/command-shell.ts';
@@ -88,6 +89,7 @@ type HostDeps = Pick<
   | 'cpus'
   | 'numaNodes'
   | 'cgroups'
+  | 'cgroupRoot'
   | 'processPaths'
   | 'mappedIds'
   | 'missingCapabilities'
@@ -166,6 +168,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     },
     config.features,
   );
+  const processPaths = systemPaths(options.string('root-dir'));
   const systemCgroups = new SystemCgroups(config.containerRuntimeEndpoint);
   return {
     hostInfo,
@@ -181,8 +184,9 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     },
     cpus: () => hostCpus(),
     numaNodes: () => numaNodes(hostInfo.memoryBytes),
-    cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock()),
-    processPaths: config.cgroupsPerQos ? undefined : systemPaths,
+    cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock(), processPaths),
+    cgroupRoot: cgroupMountPath,
+    processPaths: config.cgroupsPerQos ? undefined : processPaths,
     mappedIds: countMappedIds(attempt(() => readFileSync('/proc/self/uid_map', 'utf8'), 'ENOENT') ?? allIds),
     missingCapabilities: readMissingCapabilities(),
     sendSignal: (pid, signal) => {

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import { controllerProblem, delegationProblem } from './cgroup-support.ts';
+import { controllerProblem, cpuDelegationProblem, delegationProblem } from './cgroup-support.ts';
 
 let root = '';
 beforeEach(() => {
@@ -34,6 +34,26 @@ test('a host without cgroups gets instructions for mounting them', () => {
   });
 });
 
+afterEach(() => jest.restoreAllMocks());
+
+/** Returns the arguments that describe a host whose systemd starts in the cgroup `top`. */
+function systemdHost(top: string, cgroups: object, delegated: string): readonly [string, string, string] {
+  const uid = process.getuid?.();
+  const files = {
+    'cgroup.controllers': 'cpu memory pids',
+    [`${top}/user.slice/user-${uid}.slice/user@${uid}.service/cgroup.controllers`]: delegated,
+    'run/systemd/private': '',
+    'bin/systemd-run': '',
+    ...Object.fromEntries(Object.entries(cgroups).map(([pid, cgroup]) => [`proc/${pid}/cgroup`, `0::${cgroup}\n`])),
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+    writeFileSync(path.join(root, name), text, { mode: 0o755 });
+  }
+  jest.replaceProperty(process, 'env', { PATH: `${root}/bin` });
+  return [root, `${root}/proc`, `${root}/run`];
+}
+
 test.each([
   ['the root cgroup', '', { 1: '/init.scope', self: '/user.slice/session-1.scope' }],
   [
@@ -43,20 +63,11 @@ test.each([
   ],
   ['a cgroup that only this process shows', '/wsl-user', { self: '/wsl-user/user.slice/session-1.scope' }],
 ])("the user's service manager is found if systemd starts in %s", (_, top, cgroups) => {
-  const uid = process.getuid?.();
-  const files = {
-    'cgroup.controllers': 'cpu memory pids',
-    [`${top}/user.slice/user-${uid}.slice/user@${uid}.service/cgroup.controllers`]: 'cpu memory pids',
-    'run/systemd/private': '',
-    'bin/systemd-run': '',
-    ...Object.fromEntries(Object.entries(cgroups).map(([pid, cgroup]) => [`proc/${pid}/cgroup`, `0::${cgroup}\n`])),
-  };
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
-    writeFileSync(path.join(root, name), text, { mode: 0o755 });
-  }
-  const replaced = jest.replaceProperty(process, 'env', { PATH: `${root}/bin` });
-  const problem = delegationProblem(root, `${root}/proc`, `${root}/run`);
-  replaced.restore();
-  expect(problem).toBeUndefined();
+  expect(cpuDelegationProblem(...systemdHost(top, cgroups, 'cpu memory pids'))).toBeUndefined();
+});
+
+test('the memory controller is used without the cpu controller, as on Ubuntu 22.04', () => {
+  const host = systemdHost('', { 1: '/init.scope' }, 'memory pids');
+  expect(delegationProblem(...host)).toBeUndefined();
+  expect(cpuDelegationProblem(...host)).toBe('systemd does not delegate the cpu controller');
 });

@@ -53,12 +53,24 @@ export function hasUserManager(root = cgroupRoot, proc = '/proc', runtime = runt
   return isManaged && findExecutable('systemd-run') !== undefined;
 }
 
-/** Returns why systemd cannot delegate a cgroup with all controllers to this user, or undefined if it can. */
+/** Returns why systemd cannot delegate a cgroup with the memory controller to this user, or undefined if it can. */
 export function delegationProblem(root = cgroupRoot, proc = '/proc', runtime = runtimeDirectory()): string | undefined {
   if (!isUnified(root)) return 'the host does not use cgroup v2';
   if (!hasUserManager(root, proc, runtime)) return 'systemd runs no service manager for this user';
-  const missing = missingControllers(path.join(root, userManager(proc)));
+  const missing = missingControllers(path.join(root, userManager(proc))).filter((name) => name !== 'cpu');
   return missing.length === 0 ? undefined : `systemd does not delegate these controllers: ${missing.join(', ')}`;
+}
+
+/** Returns why this user's nodes cannot enforce CPU limits, or undefined if they can. */
+export function cpuDelegationProblem(
+  root = cgroupRoot,
+  proc = '/proc',
+  runtime = runtimeDirectory(),
+): string | undefined {
+  const problem = delegationProblem(root, proc, runtime);
+  if (problem !== undefined) return problem;
+  const lacksCpu = missingControllers(path.join(root, userManager(proc))).includes('cpu');
+  return lacksCpu ? 'systemd does not delegate the cpu controller' : undefined;
 }
 
 let systemdVersion: number | undefined;

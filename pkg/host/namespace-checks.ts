@@ -4,7 +4,7 @@ import { advice, setting } from '../base/advice.ts';
 import { attempt } from '../base/errors.ts';
 import type { HostCheck } from './host-check.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import { controllerProblem, delegationProblem, type CgroupProblem } from './cgroup-support.ts';
+import { controllerProblem, cpuDelegationProblem, type CgroupProblem } from './cgroup-support.ts';
 import { packageDirectory } from './package-directory.ts';
 import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
 import { probeHost, probeResults, probeSteps, type ProbeResult } from './probe/probe-host.ts';
@@ -38,7 +38,7 @@ export const tunFix = 'as root, run "modprobe tun; chmod 666 /dev/net/tun"';
 
 function cgroupProblem(): CgroupProblem | undefined {
   if (isRoot()) return controllerProblem();
-  const message = delegationProblem();
+  const message = cpuDelegationProblem();
   return message === undefined ? undefined : { message };
 }
 

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { savedAtFile } from './contracts/restored-node.ts';
 import { attempt } from '../base/errors.ts';
 import { CertificateSources } from './certificates/certificate-sources.ts';
+import { LimitFiles } from './cgroups/limit-files.ts';
 import { MemoryLimiter } from './cgroups/memory-limiter.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { assertUsableCgroups, assertUsableSwap } from './cgroups/usable-cgroups.ts';
@@ -114,8 +115,9 @@ function layGround({ clock, logger, settings, connect }: KubeletDeps): Ground {
 /** The runtime state, the node's available resources, and the Node object. */
 interface Observed extends Ground {
   readonly cgroups: PodCgroups;
+  readonly limitFiles: LimitFiles;
   readonly cache: RuntimeCache;
-  /** Undefined if the node has cgroups. */
+  /** Undefined if the node has cgroups, or cannot show containers their limits. */
   readonly oomKilled: ContainerMarks | undefined;
   readonly prober: Prober;
   readonly pressures: PressureWatch;
@@ -162,6 +164,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
   );
   const replaced = new ContainerMarks(rootDir, 'replaced');
   const oomKilled = deps.processPaths && new ContainerMarks(rootDir, 'oom-killed');
+  const limitFiles = new LimitFiles({ ...deps, hasCgroups: deps.processPaths === undefined });
   const cache = new RuntimeCache({ cri, clock, logger, replaced, oomKilled, onChange: triggers.syncSoon });
   const hostIp = (): string => addresses[0] ?? '127.0.0.1';
   const prober = new Prober({
@@ -182,7 +185,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
     isShuttingDown: () => shutdownState.isShuttingDown,
     onReadiness: triggers.syncAllSoon,
   });
-  return { ...below, cgroups, cache, oomKilled, prober, pressures, shutdownState, agent };
+  return { ...below, cgroups, limitFiles, cache, oomKilled, prober, pressures, shutdownState, agent };
 }
 
 /** Whether every pod source has synced. Only then can unknown pods be removed and their devices freed. */
@@ -366,7 +369,7 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     runtime,
     killer,
     startRetries,
-    abilities: { hasCgroups: settings.cgroupsPerQos, mappedIds: deps.mappedIds },
+    abilities: { unenforcedLimits: below.limitFiles.unenforced, mappedIds: deps.mappedIds },
     savedAtMs: savedAtMs(deps.rootDir),
     devices: devices.ofPods,
     removeContainer: async (id) => cri.removeContainer(id),
@@ -412,7 +415,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
     gate: new StartGate(clock, Math.max(startsAtOnceMin, Math.round(hostInfo.cpuMilli / 1000))),
     rules,
     devices: devices.ofPods,
-    resizer: new PodResizer({ cri, cgroups, cache, rules }),
+    resizer: new PodResizer({ cri, cgroups, cache, rules, limitFiles: below.limitFiles }),
     security: {
       seccompRoot: path.join(rootDir, 'seccomp'),
       seccompDefault: settings.seccompDefault,
@@ -487,14 +490,15 @@ function makeTop(deps: KubeletDeps, below: WithWorkers): KubeletParts {
   return { ...below, session, rollback, guard, allocationFiles, housekeeping, memoryLimiter: makeLimiter(deps, below) };
 }
 
-function makeLimiter(deps: KubeletDeps, { records, allocations, oomKilled }: WithGrants): MemoryLimiter | undefined {
+function makeLimiter(deps: KubeletDeps, below: WithGrants): MemoryLimiter | undefined {
   const { processPaths, settings } = deps;
+  const { oomKilled, limitFiles } = below;
   if (processPaths === undefined || oomKilled === undefined) return undefined;
+  if (limitFiles.unenforced.includes('memory')) return undefined;
   return new MemoryLimiter({
     ...deps,
+    ...below,
     processPaths,
-    records,
-    allocations,
     killsSingleProcess: settings.singleProcessOomKill,
     onKilled: (container) => oomKilled.add(container.podUid, container),
   });

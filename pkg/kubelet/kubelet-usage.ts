@@ -57,7 +57,7 @@ export class KubeletUsage {
   }
 
   async now(): Promise<UsageInputs> {
-    // Without cgroups, the runtime has no statistics.
+    // Without cgroups, the runtime's statistics are those of the host.
     return this.#with(this.#kubelet.deps.settings.cgroupsPerQos ? this.#runtimeStats() : this.#cgroupStats());
   }
   /**

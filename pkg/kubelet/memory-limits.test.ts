@@ -1,5 +1,6 @@
 // Memory limits on a node without cgroups.
-import { rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { pods } from '../client/resources.ts';
 import type { Container, ContainerStatus, Pod } from '../generated/types/core-v1.ts';
 import { type FakeProcess, FakeProcesses } from './testing/fake-processes.ts';
@@ -22,9 +23,41 @@ beforeEach(async () => {
     processes.remove(pid);
     for (const [name, firstPid] of rig.runtime.pids) if (firstPid === pid) rig.runtime.exit(name, 137);
   };
+  setHostCgroup({
+    'cgroup.controllers': 'memory pids\n',
+    'memory.max': 'max\n',
+    'memory.current': '9000000000\n',
+    'memory.stat': 'anon 8000000000\nfile 1000000000\n',
+  });
   rig.startKubelet();
 });
 afterEach(async () => rig.end());
+
+/** Replaces the files of the cgroup in which the node runs. */
+function setHostCgroup(files: Readonly<Record<string, string>>): void {
+  const root = path.join(rig.directory, 'cgroup');
+  rmSync(root, { recursive: true, force: true });
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+    writeFileSync(path.join(root, name), text);
+  }
+}
+
+async function restartWithHostCgroup(files: Readonly<Record<string, string>>): Promise<void> {
+  await rig.stopKubelet();
+  setHostCgroup(files);
+  rig.startKubelet();
+}
+
+/** Returns the files that cover those of the container's /sys/fs/cgroup. */
+function cgroupFiles(name: string): Readonly<Record<string, string>> {
+  const mounts = rig.runtime.named(name)[0]?.config.mounts ?? [];
+  return Object.fromEntries(
+    mounts
+      .filter((mount) => mount.container_path.startsWith('/sys/fs/cgroup/'))
+      .map((mount) => [path.relative('/sys/fs/cgroup', mount.container_path), readFileSync(mount.host_path, 'utf8')]),
+  );
+}
 
 const limit = (memory: string) => ({ resources: { requests: { memory: '1Mi' }, limits: { memory } } });
 const container = (name: string, fields: object = {}): Container => ({ name, image: 'busybox:1', ...fields });
@@ -105,6 +138,7 @@ test('a resize changes the limit', async () => {
   };
   await run({ containers: [container('app', limit('20Mi'))] });
   await resize('40Mi');
+  expect(cgroupFiles('app')['memory.max']).toBe('41943040\n');
   use('app', 10, mebibytes(30));
   await rig.advanceSeconds(2);
   use('app', 10, mebibytes(5));
@@ -112,6 +146,47 @@ test('a resize changes the limit', async () => {
   expect(killedPids).toEqual([]);
   use('app', 10, mebibytes(11));
   await rig.until('it is killed', () => killedPids.length > 0);
+});
+
+test('with cgroup v2, a container reads its own limit and usage, and the controllers that Java requires', async () => {
+  await run({ containers: [container('app', limit('20Mi'))] });
+  use('app', 10, mebibytes(1));
+  await rig.advanceSeconds(3);
+  expect(cgroupFiles('app')).toEqual({
+    'cgroup.controllers': 'cpu memory pids\n',
+    'memory.max': '20971520\n',
+    'memory.current': '1048576\n',
+    'memory.stat': 'anon 1048576\nfile 0\n',
+  });
+});
+
+test("with cgroup v1, a container reads its own limits, and the host's where it has none", async () => {
+  await restartWithHostCgroup({
+    'memory/memory.limit_in_bytes': '8589934592\n',
+    'cpu/cpu.cfs_quota_us': '-1\n',
+    'cpu/cpu.cfs_period_us': '50000\n',
+  });
+  await run({
+    containers: [container('other', { resources: { limits: { cpu: '2' } } }), container('app', limit('20Mi'))],
+  });
+  expect(cgroupFiles('app')).toEqual({
+    'memory/memory.limit_in_bytes': '20971520\n',
+    'cpu/cpu.cfs_quota_us': '-1\n',
+    'cpu/cpu.cfs_period_us': '50000\n',
+  });
+  expect(cgroupFiles('other')).toEqual({
+    'memory/memory.limit_in_bytes': '8589934592\n',
+    'cpu/cpu.cfs_quota_us': '200000\n',
+    'cpu/cpu.cfs_period_us': '100000\n',
+  });
+});
+
+test('a limit that the container cannot read does not kill it', async () => {
+  await restartWithHostCgroup({ 'cgroup.controllers': '\n' });
+  await run({ containers: [container('app', limit('20Mi'))] });
+  use('app', 10, mebibytes(30));
+  await rig.advanceSeconds(3);
+  expect(killedPids).toEqual([]);
 });
 
 test('nothing is measured while no pod has a memory limit', async () => {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { CgroupTree, cpuWeight, pageBytesIn, sharesOfWeight } from './cgroup-tree.ts';
+import { CgroupTree, parseCgroupMounts, cpuWeight, pageBytesIn, sharesOfWeight } from './cgroup-tree.ts';
 import { PodCgroups } from './pod-cgroups.ts';
 
 let root: string;
@@ -80,6 +80,21 @@ test.each([
   };
   await new PodCgroups(cgroups, options, new VirtualClock()).start();
   expect(readFileSync(path.join(root, 'memory/kubepods', file), 'utf8')).toBe('0');
+});
+
+test("the cgroups below a mount of the host's root are not the node's", () => {
+  const mountinfo = ['/sys/fs/cgroup', '/host/sys/fs/cgroup'].map((point) => `1 2 0:3 / ${point} rw - cgroup2 none rw`);
+  expect(parseCgroupMounts(mountinfo.join('\n')).map((mount) => mount.path)).toEqual(['/sys/fs/cgroup']);
+});
+
+test('without the cpu controller, only memory is limited, and a resize finds nothing left to do', async () => {
+  mkdirSync(path.join(root, 'all/p'), { recursive: true });
+  writeFileSync(path.join(root, 'all/cgroup.controllers'), 'memory pids\n');
+  const v2 = tree(['all', 'cgroup2', 'rw']);
+  const limits = { cpuShares: 1024, cpuQuotaUs: 20_000, memoryBytes: 2 ** 20 };
+  await v2.set('p', limits);
+  expect(readdirSync(path.join(root, 'all/p'))).toEqual(['memory.max']);
+  expect(await v2.read('p')).toEqual(v2.kept(limits));
 });
 
 test('writes the files of Memory QoS', async () => {

@@ -6,6 +6,7 @@ import type { Logger } from '../../base/log.ts';
 import { type CgroupDetails, containerDirectory, readDetails } from './cgroup-details.ts';
 import { type CgroupUsage, readUsage } from './cgroup-usage.ts';
 import { type Pressures, readCgroupPressures } from '../host/pressure.ts';
+import { cgroupMountPath } from './limit-files.ts';
 import { readHostSwap, readSwap, type SwapUsage } from './swap-usage.ts';
 
 /** Limits of one cgroup. Absent limits are not changed. */
@@ -73,7 +74,10 @@ export function parseCgroupMounts(mountinfo: string): readonly CgroupMount[] {
         version: 1,
       });
   }
-  return [...mounts.values()];
+  // A mount of the host's root, such as /host, brings a second set of hierarchies that are not the node's.
+  const all = [...mounts.values()];
+  const standard = all.filter((mount) => mount.path.startsWith(cgroupMountPath));
+  return standard.length > 0 ? standard : all;
 }
 
 /**
@@ -117,6 +121,8 @@ const initialValues: Readonly<Record<string, string>> = {
   'memory.max': 'max',
 };
 
+const noCpuLimits = { cpuShares: 2, cpuQuotaUs: 0 };
+
 const v2Controllers = ['cpuset', 'cpu', 'io', 'memory', 'pids', 'hugetlb'];
 
 /**
@@ -130,6 +136,8 @@ export class CgroupTree {
   /** All mounts where runtimes create cgroups: besides v1 controllers also a cgroup2 tree without controllers. */
   readonly #everywhere: readonly CgroupMount[];
   readonly #meminfo: string;
+  /** systemd before 252 delegates no `cpu` controller to users. CPU settings are then ignored. */
+  readonly #lacksCpu: boolean;
   #lastDelegation = Promise.resolve();
   #pageBytes: number | undefined;
   readonly version: 1 | 2;
@@ -150,6 +158,9 @@ export class CgroupTree {
         ? mounts.filter(({ version }) => version === 1)
         : mounts.filter(({ version }) => version === 2).slice(0, 1);
     this.#everywhere = this.version === 1 ? mounts : this.#hierarchies;
+    const controllers = (mount: CgroupMount): readonly string[] | undefined =>
+      attempt(() => readWords(path.join(mount.path, 'cgroup.controllers')), 'ENOENT');
+    this.#lacksCpu = this.#hierarchies.some((mount) => controllers(mount)?.includes('cpu') === false);
   }
 
   get present(): boolean {
@@ -214,7 +225,8 @@ export class CgroupTree {
   #files(name: string, limits: CgroupLimits): readonly (readonly [string, string])[] {
     return (this.version === 1 ? filesV1(limits) : filesV2(limits)).flatMap(([controller, file, value]) => {
       const directory = this.#directory(controller, name);
-      return directory === undefined ? [] : [[path.join(directory, file), value] as const];
+      if (directory === undefined || (this.#lacksCpu && file.startsWith('cpu.'))) return [];
+      return [[path.join(directory, file), value] as const];
     });
   }
 
@@ -243,6 +255,7 @@ export class CgroupTree {
       ...limits,
       cpuShares: this.version === 1 ? limits.cpuShares : sharesOfWeight(cpuWeight(limits.cpuShares)),
       memoryBytes: limits.memoryBytes - (limits.memoryBytes % this.#pageBytes),
+      ...(this.#lacksCpu && noCpuLimits),
     };
   }
 
@@ -252,6 +265,7 @@ export class CgroupTree {
       const directory = this.#directory(controller, name);
       return directory === undefined ? '0' : readFileSync(path.join(directory, file), 'utf8').trim();
     };
+    if (this.#lacksCpu) return { ...noCpuLimits, memoryBytes: limitOf(of('memory', 'memory.max')) };
     const [weight, quota, memory] =
       this.version === 1
         ? ([of('cpu', 'cpu.shares'), of('cpu', 'cpu.cfs_quota_us'), of('memory', 'memory.limit_in_bytes')] as const)

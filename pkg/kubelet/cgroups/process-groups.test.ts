@@ -40,7 +40,7 @@ test('usage is the sum over processes, and CPU time does not decrease when one e
 });
 
 test('remembers groups and their limits, although it cannot enforce them', async () => {
-  const groups = new ProcessGroups(new VirtualClock());
+  const groups = new ProcessGroups(new VirtualClock(), paths);
   await groups.ensure('/kubepods', {});
   await groups.ensure('/kubepods/poda', { cpuShares: 10 });
   await groups.set('/kubepods/poda', { memoryBytes: 20 });

@@ -6,6 +6,7 @@ import type { Pressures } from '../host/pressure.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupLimits, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import { figure, type CgroupUsage } from './cgroup-usage.ts';
+import { MemoryFiles } from './memory-files.ts';
 import { proportionalBytes } from './process-memory.ts';
 import { readHostSwap, type SwapUsage } from './swap-usage.ts';
 import type { ManagedCgroups } from './systemd-cgroups.ts';
@@ -14,11 +15,20 @@ export interface ProcessPaths {
   readonly proc: string;
   /** containerd has a directory here for each container, with its OCI configuration and the ID of its first process. */
   readonly tasks: string;
+  /** containerd has a directory here for each sandbox, with the pod's /dev/shm. */
+  readonly sandboxes: string;
+  /** The kubelet has a directory here for each pod. */
+  readonly pods: string;
 }
-export const systemPaths: ProcessPaths = {
-  proc: '/proc',
-  tasks: '/run/containerd/io.containerd.runtime.v2.task/k8s.io',
-};
+
+export function systemPaths(rootDir = '/var/lib/kubelet'): ProcessPaths {
+  return {
+    proc: '/proc',
+    tasks: '/run/containerd/io.containerd.runtime.v2.task/k8s.io',
+    sandboxes: '/run/containerd/io.containerd.grpc.v1.cri/sandboxes',
+    pods: path.join(rootDir, 'pods'),
+  };
+}
 
 export interface ContainerProcesses {
   readonly id: string;
@@ -35,7 +45,7 @@ function processIds(proc: string): readonly number[] {
 }
 
 /** Finds each running container's processes by its unique mount namespace. */
-export function containerProcesses({ proc, tasks }: ProcessPaths = systemPaths): readonly ContainerProcesses[] {
+export function containerProcesses({ proc, tasks }: ProcessPaths = systemPaths()): readonly ContainerProcesses[] {
   const namespaceOf = (pid: number): string | undefined => attempt(() => readlinkSync(`${proc}/${pid}/ns/mnt`));
   const members = new Map<string | undefined, number[]>();
   for (const pid of processIds(proc)) {
@@ -70,21 +80,23 @@ interface Figures extends CgroupUsage {
 
 /**
  * Stands in for cgroups on a node that cannot create any (cgroupsPerQOS: false). It measures usage by adding up
- * processes, without their page cache. It enforces nothing, and leaves memory limits to `MemoryLimiter`.
+ * processes and their files in memory, without the page cache. It enforces nothing, and leaves memory limits to `MemoryLimiter`.
  */
 export class ProcessGroups implements ManagedCgroups {
   readonly present = true;
   readonly version = 2;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #paths: ProcessPaths;
+  readonly #files: MemoryFiles;
   /** Kept so that a resize finds the limits that it set. */
   readonly #limits = new Map<string, ReadableLimits>();
   /** A group's CPU time must not decrease when one of its processes exits. */
   readonly #cpuNs = new Map<string, { readonly last: number; readonly total: number }>();
   #listing: { readonly atMs: number; readonly containers: readonly ContainerProcesses[] } | undefined;
-  constructor(clock: Pick<Clock, 'monotonicMs'>, paths = systemPaths) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, paths: ProcessPaths) {
     this.#clock = clock;
     this.#paths = paths;
+    this.#files = new MemoryFiles(paths);
   }
 
   exists(name: string): boolean {
@@ -140,7 +152,7 @@ export class ProcessGroups implements ManagedCgroups {
     const { last, total } = this.#cpuNs.get(key) ?? { last: 0, total: 0 };
     const cpuNs = total + Math.max(0, usage.cpuNs - last);
     this.#cpuNs.set(key, { last: usage.cpuNs, total: cpuNs });
-    const memoryBytes = await this.#withoutDoubleCounts(name, containerId, usage.memoryBytes);
+    const memoryBytes = await this.#chargedBytes(name, containerId, usage.memoryBytes);
     return {
       ...usage,
       cpuNs,
@@ -149,15 +161,23 @@ export class ProcessGroups implements ManagedCgroups {
       rssBytes: Math.min(usage.rssBytes, memoryBytes),
     };
   }
-  /** Counts shared pages once. That is too expensive for the groups above pods, which an idle kubelet reads. */
-  async #withoutDoubleCounts(name: string, containerId: string | undefined, bytes: number): Promise<number> {
-    if (podUidOf(name) === undefined) return bytes;
-    const isShared = ({ podUid, id, pids }: ContainerProcesses): boolean =>
-      podUid === podUidOf(name) && id === (containerId ?? id) && pids.length > 1;
-    if (!this.#containers().some(isShared)) return bytes;
-    let total = 0;
-    for (const pid of this.#members(name, containerId)) total += await proportionalBytes(this.#paths.proc, pid);
-    return Math.min(bytes, total);
+  /**
+   * Counts shared pages once, and adds files in memory. That is too expensive for the groups above pods, which an idle
+   * kubelet reads.
+   */
+  async #chargedBytes(name: string, containerId: string | undefined, residentBytes: number): Promise<number> {
+    const uid = podUidOf(name);
+    if (uid === undefined) return residentBytes;
+    const containers = this.#containers().filter(({ podUid }) => podUid === uid);
+    const files = this.#files.measure(uid, containers);
+    const hasForks = containers.some(({ id, pids }) => id === (containerId ?? id) && pids.length > 1);
+    if (!hasForks && files.totalBytes === 0) return residentBytes;
+    let processBytes = 0;
+    for (const pid of this.#members(name, containerId)) {
+      processBytes += await proportionalBytes(this.#paths.proc, pid, files.devices);
+    }
+    const fileBytes = containerId === undefined ? files.totalBytes : (files.chargedBytes.get(containerId) ?? 0);
+    return Math.min(residentBytes, processBytes) + fileBytes;
   }
   async swap(name: string, containerId?: string): Promise<SwapUsage> {
     if (name === '/') return readHostSwap(`${this.#paths.proc}/meminfo`);
@@ -185,6 +205,7 @@ export class ProcessGroups implements ManagedCgroups {
     if (this.#listing !== undefined && atMs - this.#listing.atMs < listingMs) return this.#listing.containers;
     const containers = containerProcesses(this.#paths);
     this.#listing = { atMs, containers };
+    this.#files.keepOnly(containers);
     const present = new Set(containers.flatMap(({ id, podUid }) => [id, podUid]));
     for (const key of this.#cpuNs.keys()) if (!key.startsWith('/') && !present.has(key)) this.#cpuNs.delete(key);
     return containers;

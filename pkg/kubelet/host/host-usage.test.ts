@@ -71,7 +71,7 @@ test.each([1, 2] as const)('cgroup v%i gives the same figures in other units', a
 });
 
 test('without cgroups, a new container is seen once the list of containers has expired', async () => {
-  const { ProcessGroups } = await import('../cgroups/process-groups.ts');
+  const { ProcessGroups, systemPaths } = await import('../cgroups/process-groups.ts');
   const startContainer = (pid: number): void => {
     writeFiles(`/tasks/c${pid}`, { 'init.pid': String(pid), 'config.json': '"io.kubernetes.cri.sandbox-uid": "a"' });
     writeFiles(`/proc/${pid}`, {
@@ -81,7 +81,7 @@ test('without cgroups, a new container is seen once the list of containers has e
     host.files.symlink(`mnt:[${pid}]`, `/proc/${pid}/ns/mnt`);
   };
   let nowMs = 1000;
-  const groups = new ProcessGroups({ monotonicMs: () => nowMs }, { proc: '/proc', tasks: '/tasks' });
+  const groups = new ProcessGroups({ monotonicMs: () => nowMs }, { ...systemPaths(), tasks: '/tasks' });
   startContainer(1);
   expect(await groups.processes('/kubepods/poda')).toEqual([1]);
   startContainer(2);

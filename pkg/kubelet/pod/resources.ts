@@ -11,7 +11,7 @@ import type { LinuxResources } from '../../cri/client/messages.ts';
 import type { Container, Pod, ResourceRequirements } from '../../generated/types/core-v1.ts';
 
 type ResourceList = Readonly<Record<string, string>> | undefined;
-type Limited = 'cpu' | 'memory';
+export type Limited = 'cpu' | 'memory';
 
 export const cpuPeriodUs = 100_000;
 export const cpuSharesMin = 2;

@@ -1,10 +1,11 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { isOwnPod } from './own-pods.ts';
+import type { Limited } from './resources.ts';
 import { missingIdsAdvice } from './unmapped-ids.ts';
 
 /** Features that a node in a user namespace or a container may lack. */
 export interface NodeAbilities {
-  readonly hasCgroups: boolean;
+  readonly unenforcedLimits: readonly Limited[];
   /** IDs from 0 up to this exclusive bound exist on the node. If absent, all IDs exist. */
   readonly mappedIds?: number | undefined;
 }
@@ -14,10 +15,10 @@ export interface PodWarning {
   readonly message: string;
 }
 
-function limitWarnings({ spec }: Pod): readonly PodWarning[] {
+function limitWarnings({ spec }: Pod, name: Limited): readonly PodWarning[] {
   const holders = [spec, ...(spec.initContainers ?? []), ...spec.containers];
-  if (holders.every(({ resources }) => resources?.limits?.['cpu'] === undefined)) return [];
-  const message = 'CPU limits are not enforced: the node has no cgroups (cgroupsPerQOS is false)';
+  if (holders.every(({ resources }) => resources?.limits?.[name] === undefined)) return [];
+  const message = `${name === 'cpu' ? 'CPU' : 'Memory'} limits are not enforced: the node cannot use the cgroup controller "${name}"`;
   return [{ reason: 'LimitsNotEnforced', message }];
 }
 
@@ -39,8 +40,8 @@ function idWarnings(pod: Pod, mappedIds: number): readonly PodWarning[] {
 }
 
 /** Returns a warning for each limit of the node that affects the pod. */
-export function unenforcedSettings(pod: Pod, { hasCgroups, mappedIds }: NodeAbilities): readonly PodWarning[] {
-  const aboutLimits = hasCgroups ? [] : limitWarnings(pod);
+export function unenforcedSettings(pod: Pod, { unenforcedLimits, mappedIds }: NodeAbilities): readonly PodWarning[] {
+  const aboutLimits = unenforcedLimits.flatMap((name) => limitWarnings(pod, name));
   const aboutIds = mappedIds === undefined ? [] : idWarnings(pod, mappedIds);
   return [...aboutLimits, ...aboutIds];
 }

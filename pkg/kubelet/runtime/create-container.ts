@@ -9,6 +9,7 @@ import { containerErrorText, errorText } from '../contracts/error-text.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { PullCredential } from '../images/pull-secrets.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
+import type { LimitFiles } from '../cgroups/limit-files.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import { ImageError, type ImagePuller } from '../images/image-puller.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
@@ -48,6 +49,7 @@ export interface CreateContainerDeps extends Pick<HookDeps, 'version'>, ServiceD
   readonly seLinux?: SeLinuxLabels | undefined;
   readonly gate: StartGate;
   readonly rules: ResourceRules;
+  readonly limitFiles: Pick<LimitFiles, 'create'>;
   readonly allocations: PodAllocations;
   readonly devices: Pick<DeviceProvider, 'forContainer' | 'prepare'>;
   readonly placement: Pick<PodPlacement, 'resources'>;
@@ -133,7 +135,7 @@ export async function createContainer(
       restartCount,
       imageRef: image.ref,
       environment,
-      mounts,
+      mounts: [...mounts, ...deps.limitFiles.create({ podUid: podUid(pod), name: container.name }, resources, mounts)],
       devices: blockDevices({ pod, container, volumes: inputs.volumes }),
       resources,
       security,

@@ -43,19 +43,21 @@ async function resize(
     }),
   );
   const resizer = new PodResizer({
+    limitFiles: { resize: () => undefined },
     cri: {
       updateContainerResources: async (id, { cpu_quota: quota, memory_limit_in_bytes: memory }) => {
         if (id === fails) throw new Error('the runtime refuses');
         log.push(`${id} cpu=${quota} memory=${(memory ?? 0) / 2 ** 20}`);
       },
+      // As on a node without cgroups, where this is the host's usage.
       listContainerStats: async () =>
-        after.spec.containers.map(({ name }) => ({ containerId: name, usageBytes: usage }) as ContainerStats),
+        after.spec.containers.map(({ name }) => ({ containerId: name, usageBytes: 2 ** 40 }) as ContainerStats),
     },
     cgroups: {
       limits: limitsOf,
       throttle: async () => undefined,
       read: async () => limitsOf(before),
-      usage: async () => ({ ...noUsage, memoryBytes: podUsage, workingSetBytes: podUsage }),
+      usage: async (_, id) => ({ ...noUsage, memoryBytes: id === undefined ? podUsage : usage }),
       set: async (_, limits) => {
         log.push(
           `pod ${Object.entries(limits)

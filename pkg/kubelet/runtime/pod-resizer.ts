@@ -1,6 +1,7 @@
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ReadableLimits } from '../cgroups/cgroup-tree.ts';
+import type { LimitFiles } from '../cgroups/limit-files.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { ContainerResize } from '../pod/container-resize.ts';
 import { podUidLabel, podUid } from '../contracts/labels.ts';
@@ -12,6 +13,7 @@ export interface PodResizerDeps {
   readonly cgroups: Pick<PodCgroups, 'limits' | 'read' | 'set' | 'usage' | 'throttle'>;
   readonly cache: Pick<RuntimeCache, 'inspectAgain'>;
   readonly rules: ResourceRules;
+  readonly limitFiles: Pick<LimitFiles, 'resize'>;
 }
 
 type Part = 'memory' | 'cpu';
@@ -75,10 +77,9 @@ export class PodResizer {
           part === 'memory'
             ? { ...before, memoryLimitBytes: to.memoryLimitBytes, memoryRequestBytes: to.memoryRequestBytes }
             : { ...before, cpuLimitMilli: to.cpuLimitMilli, cpuRequestMilli: to.cpuRequestMilli };
-        await this.#deps.cri.updateContainerResources(
-          resize.id,
-          containerResources(pod, resize.container, this.#deps.rules, next),
-        );
+        const resources = containerResources(pod, resize.container, this.#deps.rules, next);
+        await this.#deps.cri.updateContainerResources(resize.id, resources);
+        this.#deps.limitFiles.resize({ podUid: podUid(pod), name: resize.container.name }, resources);
         reached.set(resize.id, next);
         this.#deps.cache.inspectAgain(resize.id);
         await done(resize, next);
@@ -122,10 +123,10 @@ export class PodResizer {
     }
     const stats = shrinking.length === 0 ? [] : await this.#deps.cri.listContainerStats({ [podUidLabel]: podUid(pod) });
     for (const { container, id, to } of shrinking) {
-      // Without cgroups, the runtime reports no usage.
+      // Without cgroups, the runtime reports the host's usage. But only it can measure a container in a virtual machine.
       const used =
-        stats.find(({ containerId }) => containerId === id)?.usageBytes ??
-        (await this.#deps.cgroups.usage(pod, id).catch(() => undefined))?.memoryBytes;
+        (await this.#deps.cgroups.usage(pod, id).catch(() => undefined))?.memoryBytes ??
+        stats.find(({ containerId }) => containerId === id)?.usageBytes;
       if (used === undefined) problems.push(`missing container "${container.name}" memory usage`);
       else if (used >= to.memoryLimitBytes)
         problems.push(

@@ -17,7 +17,12 @@ export interface FakeProcess {
 export class FakeProcesses {
   readonly paths: ProcessPaths;
   constructor(directory: string) {
-    this.paths = { proc: path.join(directory, 'proc'), tasks: path.join(directory, 'tasks') };
+    this.paths = {
+      proc: path.join(directory, 'proc'),
+      tasks: path.join(directory, 'tasks'),
+      sandboxes: path.join(directory, 'sandboxes'),
+      pods: path.join(directory, 'pods'),
+    };
     mkdirSync(this.paths.proc, { recursive: true });
     this.#setLastPid(1);
   }

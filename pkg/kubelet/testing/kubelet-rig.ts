@@ -199,6 +199,7 @@ export class KubeletRig {
       logLinksDir: path.join(this.directory, 'links'),
       cgroups: this.cgroups,
       slices: this.slices,
+      cgroupRoot: path.join(this.directory, 'cgroup'),
       processPaths: this.processPaths,
       sendSignal: (pid, signal) => this.onSignal(pid, signal),
       ignoresSignal: () => Promise.resolve(false),

@@ -44,6 +44,8 @@ export interface KubeletDeps extends ServiceDependencies {
   /** The directory where log collectors expect symlinks to the logs. */
   readonly logLinksDir: string;
   readonly cgroups: ManagedCgroups;
+  /** Where the node has mounted its cgroups. */
+  readonly cgroupRoot: string;
   /** Set on a node without cgroups, where the kubelet itself enforces memory limits. */
   readonly processPaths?: ProcessPaths | undefined;
   /** Undefined if the host does not run systemd. */

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { followBuildLoop } from '../../support/build-loop.ts';
 import { eventually } from '../cluster/cluster.ts';
+import { testMemoryLimits } from '../cluster/memory-limits.ts';
 import { testNodeLayout } from '../cluster/node-layout.ts';
 import { expectSuiteToPass } from './documented-suite.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
@@ -142,6 +143,8 @@ describe('a quick cluster', () => {
   afterAll(() => coxswain('delete', '--all'), startTimeoutMs);
 
   test('a pod reaches a Service by its name', () => app.responds());
+
+  testMemoryLimits(kubectl);
 
   testStopAndSave('quick.tar');
 });

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { unusableImages } from '../../../images/ctr-tables.ts';
-import { encodeFstab, readCgroupLayout, systemMounts } from './mount-table.ts';
+import { encodeFstab, readCgroupLayout, readOnlyCgroupLayout, systemMounts } from './mount-table.ts';
 import { persistentPaths } from '../../../cluster-model/state/node-disk.ts';
 
 let directory = '';
@@ -35,6 +35,19 @@ test('cgroup v1 hierarchies are mounted as on the host, and links between contro
   ]);
   create('cgroup.controllers');
   expect(readCgroupLayout(directory)).toEqual({ version: 'v2' });
+});
+
+test('without cgroups of its own, a node gets the v1 hierarchies in which programs look for limits', () => {
+  create('cpu,cpuacct/', 'net_cls,net_prio/', 'openrc/');
+  symlinkSync('net_cls,net_prio', path.join(directory, 'net_cls'));
+  expect(readOnlyCgroupLayout(directory)).toEqual({ version: 'none' });
+  create('memory/');
+  const layout = readOnlyCgroupLayout(directory);
+  expect(layout).toMatchObject({ links: new Map() });
+  expect(systemMounts('m-k8s', layout).slice(4)).toEqual([
+    ['cgroup', '/sys/fs/cgroup/cpu,cpuacct', 'cgroup', 'cpu,cpuacct,X-mount.mkdir,ro'],
+    ['cgroup', '/sys/fs/cgroup/memory', 'cgroup', 'memory,X-mount.mkdir,ro'],
+  ]);
 });
 
 test("a copy of the disks leaves out containerd's data, IP allocations and overlay work directories", () => {

@@ -34,6 +34,7 @@ import {
   hostMountPaths,
   nodeMounts,
   readCgroupLayout,
+  readOnlyCgroupLayout,
   readOnlyPaths,
   systemMounts,
   type CgroupLayout,
@@ -155,7 +156,7 @@ export async function bootSandbox(
     await rm(bootFiles.pid.pathIn(nodeDirectory(root, name)), { force: true });
 
   const isDelegated = !isRoot() && delegationProblem() === undefined;
-  const cgroups: CgroupLayout = isDelegated || canCreateCgroups() ? readCgroupLayout(cgroupRoot) : { version: 'none' };
+  const cgroups = isDelegated || canCreateCgroups() ? readCgroupLayout(cgroupRoot) : readOnlyCgroupLayout(cgroupRoot);
   await writeStateFile(sandboxFiles.fstab.pathIn(root), encodeFstab(systemMounts(mountSource, cgroups)));
   // One busy process per CPU. With a higher weight, the cluster would slow down the kubectl that waits for it.
   const weight = processWeight * availableParallelism();
@@ -277,9 +278,9 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   const sandboxRoot = `/proc/${sandbox}/root`;
   await mkdir(directory, { recursive: true });
   await rm(bootFiles.pid.pathIn(directory), { force: true });
-  const cgroups: CgroupLayout = sandboxHasCgroups(paths.root)
+  const cgroups = sandboxHasCgroups(paths.root)
     ? readCgroupLayout(`${sandboxRoot}${cgroupRoot}`)
-    : { version: 'none' };
+    : readOnlyCgroupLayout(`${sandboxRoot}${cgroupRoot}`);
   // The cgroup of an earlier boot delegates controllers to its children, so it cannot take a process.
   if (cgroups.version === 'v2') await removeCgroupTree(`${sandboxRoot}${cgroupRoot}/${name}`);
   await writeBootFiles(node, cgroups);

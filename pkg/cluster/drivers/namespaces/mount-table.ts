@@ -11,11 +11,16 @@ export type Mount = readonly [source: string, target: string, type: string, opti
 
 /** The cgroup file systems that a sandbox or a node mounts. */
 export type CgroupLayout =
-  /** The process may not create cgroups. */
+  /** The process may not create cgroups, and gets a read-only cgroup v2. */
   | { readonly version: 'none' }
   | { readonly version: 'v2' }
   /** systemd mounts some controllers together, and creates a symbolic link for each of them. */
-  | { readonly version: 'v1'; readonly hierarchies: readonly string[]; readonly links: ReadonlyMap<string, string> };
+  | {
+      readonly version: 'v1';
+      readonly hierarchies: readonly string[];
+      readonly links: ReadonlyMap<string, string>;
+      readonly isReadOnly?: true;
+    };
 
 /** The node's root directory until it calls pivot_root. */
 const newRoot = '/run/disk';
@@ -42,6 +47,18 @@ export function readCgroupLayout(root: string): CgroupLayout {
   };
 }
 
+/**
+ * Returns the layout for a process that may not create cgroups. Its containers read their limits from files that the
+ * kubelet mounts over those of the host's controllers, so it needs the host's version.
+ */
+export function readOnlyCgroupLayout(root: string): CgroupLayout {
+  const layout = readCgroupLayout(root);
+  if (layout.version !== 'v1' || !layout.hierarchies.includes('memory')) return { version: 'none' };
+  const hierarchies = layout.hierarchies.filter((name) => /^(cpu|memory$|pids$)/.test(name));
+  const links = new Map(layout.links.entries().filter(([, target]) => hierarchies.includes(target)));
+  return { version: 'v1', hierarchies, links, isReadOnly: true };
+}
+
 function cgroupMounts(name: string, layout: CgroupLayout): readonly Mount[] {
   // Container runtimes expect a cgroup file system, even one that they cannot use.
   if (layout.version === 'none') return [[name, cgroupRoot, 'cgroup2', 'ro']];
@@ -49,7 +66,8 @@ function cgroupMounts(name: string, layout: CgroupLayout): readonly Mount[] {
   const hierarchies = layout.hierarchies.map((hierarchy): Mount => {
     const target = `${cgroupRoot}/${hierarchy}`;
     if (hierarchy === 'unified') return ['cgroup2', target, 'cgroup2', 'X-mount.mkdir'];
-    return ['cgroup', target, 'cgroup', `${hierarchy === 'systemd' ? 'none,name=systemd' : hierarchy},X-mount.mkdir`];
+    const controllers = hierarchy === 'systemd' ? 'none,name=systemd' : hierarchy;
+    return ['cgroup', target, 'cgroup', `${controllers},X-mount.mkdir${layout.isReadOnly ? ',ro' : ''}`];
   });
   return [[name, cgroupRoot, 'tmpfs', 'mode=755'], ...hierarchies];
 }
