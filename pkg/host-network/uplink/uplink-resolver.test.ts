@@ -9,7 +9,7 @@ import { listen } from '../../base/http/listen.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Target } from '../forwarding/forward-plan.ts';
 import type { LocalLookup } from './local-answer.ts';
-import { hostNameServers, relayQueries } from './uplink-resolver.ts';
+import { hostNameServers, hostSearchDomains, relayQueries } from './uplink-resolver.ts';
 
 const sockets: Socket[] = [];
 afterEach(() => {
@@ -76,4 +76,14 @@ test("the host's name servers include those with IPv6 addresses, and default to 
     '# nameserver 192.0.2.9\r\nnameserver fe80::1%eth0\r\nnameserver x\nnameserver\t192.0.2.1 # home\n',
   );
   expect(hosts()).toEqual(['fe80::1%eth0', '192.0.2.1']);
+});
+
+test.each([
+  ['search a.example\tb.example # office\r\n', ['a.example', 'b.example']],
+  ['search a.example\ndomain b.example\n# search c.example\n', ['b.example']],
+  ['nameserver 127.0.0.53\nsearch .\n', []],
+])('the search domains of %j', (text, domains) => {
+  const file = path.join(temporaryDirectory('resolver-'), 'resolv.conf');
+  writeFileSync(file, text);
+  expect(hostSearchDomains(file)).toEqual(domains);
 });

@@ -25,6 +25,12 @@ export function hostNameServers(file = '/etc/resolv.conf'): readonly Target[] {
   return (hosts.length === 0 ? ['127.0.0.1'] : hosts.slice(0, 3)).map((host) => ({ host, port: 53 }));
 }
 
+/** Returns the domains in which the host looks for a short name. As for glibc, the last line that names any counts. */
+export function hostSearchDomains(file = '/etc/resolv.conf'): readonly string[] {
+  const [, line = ''] = [...readValue(file).matchAll(/^(?:search|domain)[ \t]+([^#;\n]*)/gm)].at(-1) ?? [];
+  return line.split(/\s+/).filter((domain) => domain !== '' && domain !== '.');
+}
+
 /** Returns the first usable answer, or else the last failure that a server reported. */
 function exchange(query: Buffer, servers: readonly Target[]): Promise<Buffer | undefined> {
   const sockets: Socket[] = [];

@@ -8,6 +8,7 @@ import { cacheLimit } from '../../../cluster-model/config/cache-limits.ts';
 import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../../cluster-model/contracts/topology.ts';
 import { removeEmpty } from '../../../host/removal.ts';
 import { uplinkNetwork } from '../../../host-network/uplink/uplink-firewall.ts';
+import { hostSearchDomains } from '../../../host-network/uplink/uplink-resolver.ts';
 import type { NetworkSettings } from '../../../cluster-model/config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../../images/store/built-in-images.ts';
 import { hostCaBundle } from '../../../images/outbound/host-cas.ts';
@@ -78,6 +79,13 @@ function proxyEnvironment(registryUrl: string, key: string, direct: readonly str
   return `export HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY="${noProxy}"\n`;
 }
 
+/** An offline cluster answers SERVFAIL for the host's domains, at which musl gives up the whole search. */
+function resolvConf({ offline }: NetworkSettings): string {
+  const domains = offline ? [] : hostSearchDomains();
+  const search = domains.length === 0 ? '' : `search ${domains.join(' ')}\n`;
+  return `nameserver ${uplinkNetwork.resolver}\n${search}`;
+}
+
 /** Returns the hosts.toml files that an earlier boot wrote for mirrors. Files that the user added stay. */
 async function previousHostsFiles(etc: string): Promise<readonly string[]> {
   const names = await readdir(path.join(etc, hostsDirectory)).catch(() => []);
@@ -102,7 +110,7 @@ export async function writeRegistryFiles(
   const directHosts = [networkOf(gateway), ipv6NetworkOf(gateway), ...allRanges(ranges), ...hostNames];
   const files: Readonly<Record<string, string | false>> = {
     ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
-    'resolv.conf': `nameserver ${uplinkNetwork.resolver}\n`,
+    'resolv.conf': resolvConf(network),
     [proxyFile]: isPulling && proxyEnvironment(registryUrl, key, directHosts),
     [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
     [loginAdviceFile]: isPulling && loginAdvice(network),
