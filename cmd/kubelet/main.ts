@@ -169,6 +169,8 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     config.features,
   );
   const processPaths = systemPaths(options.string('root-dir'));
+  const countIds = (map: string): number =>
+    countMappedIds(attempt(() => readFileSync(`/proc/self/${map}`, 'utf8'), 'ENOENT') ?? allIds);
   const systemCgroups = new SystemCgroups(config.containerRuntimeEndpoint);
   return {
     hostInfo,
@@ -187,7 +189,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock(), processPaths),
     cgroupRoot: cgroupMountPath,
     processPaths: config.cgroupsPerQos ? undefined : processPaths,
-    mappedIds: countMappedIds(attempt(() => readFileSync('/proc/self/uid_map', 'utf8'), 'ENOENT') ?? allIds),
+    mappedIds: Math.min(countIds('uid_map'), countIds('gid_map')),
     missingCapabilities: readMissingCapabilities(),
     sendSignal: (pid, signal) => {
       process.kill(pid, signal);

@@ -27,7 +27,9 @@ adapt_bundle() {
 
 adapt_to_one_id() {
   user=$(jq '.process.user.uid // 0' "$1")
-  if [ "$user" != 0 ] && [ ! -e /etc/substitute-root ]; then
+  # A cluster with --substitute-root has no such file.
+  [ ! -e /etc/user-switches.bpf ] || filter=/etc/user-switches.bpf
+  if [ "$user" != 0 ] && [ -n "$filter" ]; then
     echo "cannot run this step as user $user, because your user has no subordinate IDs" >&2
     echo 'run "coxswain doctor" for the fix, or create the cluster with --arg=kubelet:--substitute-root=true' >&2
     exit 1
@@ -36,9 +38,11 @@ adapt_to_one_id() {
   sed -i 's/,"gid=5"//' "$1"
 }
 
-previous=
+previous='' filter=''
 for arg in "$@"; do
   [ "$previous" != --bundle ] || adapt_bundle "$arg"
   previous=$arg
 done
-exec nsenter --net=/run/network crun --root=/run/crun --cgroup-manager=disabled "$@"
+set -- crun --root=/run/crun --cgroup-manager=disabled "$@"
+[ -z "$filter" ] || set -- setpriv --seccomp-filter "$filter" "$@"
+exec nsenter --net=/run/network "$@"

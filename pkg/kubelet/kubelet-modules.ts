@@ -31,6 +31,7 @@ import { PodPlacement } from './placement/pod-placement.ts';
 import { PluginRegistry } from './plugins/plugin-registry.ts';
 import { exclusiveCount } from './pinning/cpu-pool.ts';
 import { parseResolvConf } from './pod/dns.ts';
+import { pingSysctls } from './pod/sysctls.ts';
 import { containerMemoryQos } from './pod/memory-qos.ts';
 import { fixedVolumesReason } from './pod/resize-verdict.ts';
 import { cpuSharesMin, memoryBytes, milliCpu, type QuotaRules, type ResourceRules } from './pod/resources.ts';
@@ -369,7 +370,11 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     runtime,
     killer,
     startRetries,
-    abilities: { unenforcedLimits: below.limitFiles.unenforced, mappedIds: deps.mappedIds },
+    abilities: {
+      unenforcedLimits: below.limitFiles.unenforced,
+      mappedIds: deps.mappedIds,
+      substitutesRoot: deps.substitutesRoot,
+    },
     savedAtMs: savedAtMs(deps.rootDir),
     devices: devices.ofPods,
     removeContainer: async (id) => cri.removeContainer(id),
@@ -424,8 +429,9 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
       mappedIds: deps.mappedIds,
       substitutesRoot: deps.substitutesRoot,
     },
+    builtInImages: deps.hostImages,
     restartDelayMsMax: settings.restartDelayMsMax,
-    defaultSysctls: settings.defaultPodSysctls,
+    defaultSysctls: { ...pingSysctls(deps.mappedIds), ...settings.defaultPodSysctls },
     dns: () => ({
       servers: settings.clusterDns,
       domain: settings.clusterDomain,

@@ -10,7 +10,7 @@ import { copyNodejs, fetchNodejs, hasSupportedNodejs, pinnedNodejs, suitsNodes, 
 import { finishAll } from '../host/in-parallel.ts';
 import { currentRootfs, hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
 import { shellFiles } from './shell-files.ts';
-import { singleIdFilter } from './single-id-filter.ts';
+import { singleIdFilter } from '../base/single-id-filters.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../cluster-model/state/layout.ts';
 

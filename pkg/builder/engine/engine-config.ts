@@ -2,6 +2,7 @@
 import { stringify } from 'smol-toml';
 import type { RegistryMirror } from '../../cluster-model/config/cluster-settings.ts';
 import { hostArchitecture } from '../../host/architecture.ts';
+import { userSwitchFilter } from '../../base/single-id-filters.ts';
 import { hostsFiles } from '../../images/outbound/hosts-files.ts';
 import { builderSockets } from '../socket-paths.ts';
 import type { BuilderFiles } from '../toolbox-files.ts';
@@ -78,7 +79,7 @@ export function engineFiles(settings: EngineSettings): BuilderFiles {
     '/etc/node-hosts': settings.hosts,
     '/etc/resolv.conf': settings.resolvConf,
     '/etc/spec-edits.sed': settings.specEdits.join('\n'),
-    ...(settings.substitutesRoot && { '/etc/substitute-root': '' }),
+    ...(!settings.substitutesRoot && { '/etc/user-switches.bpf': userSwitchFilter(process.arch) }),
     '/etc/ssl/certs/ca-certificates.crt': settings.cas,
     '/opt/bin/runc': settings.stepScript,
   };

@@ -38,6 +38,7 @@ export function containerdConfig(options: ContainerdConfigOptions): string {
   const state = options.state ?? '/run/containerd';
   const handler = (name: string): string => `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}]
       runtime_type = "io.containerd.runc.v2"
+      container_annotations = ["coxswain.io/seccomp-filter"]
       [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}.options]
         SystemdCgroup = false
         BinaryName = "${options.ociRuntime ?? 'runc'}"`;

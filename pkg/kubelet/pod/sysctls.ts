@@ -27,6 +27,8 @@ export function newlySafeSysctls(features: Features): readonly string[] {
 
 const patternForm = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*([a-z0-9][-_a-z0-9]*)?[a-z0-9*]$/;
 const lengthMax = 253;
+const pingGroupRange = 'net.ipv4.ping_group_range';
+const groupIdMax = 2 ** 31 - 1;
 
 /** Normalizes kernel/shmmax to kernel.shmmax. If the first separator is a slash, dots are part of names. */
 function dotted(name: string): string {
@@ -68,6 +70,15 @@ export function defaultSysctlsSetting(sysctls: Sysctls, features: Features): Sys
     }
   }
   return Object.fromEntries(entries.map(([name, value]) => [dotted(name), value]));
+}
+
+/**
+ * containerd lets every group of a pod open ICMP sockets, but not in a user namespace, where the kernel accepts only
+ * groups that exist.
+ */
+export function pingSysctls(mappedIds: number | undefined): Sysctls {
+  if (mappedIds === undefined || mappedIds > groupIdMax) return {};
+  return { [pingGroupRange]: `0 ${mappedIds - 1}` };
 }
 
 /** Whether the sysctl belongs to a namespace that the pod does not share with the node. */

@@ -25,6 +25,11 @@ test("a warning explains why the sandbox of a pod with an ID beyond the node's r
 });
 
 test('every pod warns on a node with a single ID, because its entry point may switch users', () => {
-  expect(warnings({ unenforcedLimits: [], mappedIds: 1 }, {})).toEqual([expect.stringMatching(/^UserIDsNotMapped/)]);
+  expect(warnings({ unenforcedLimits: [], mappedIds: 1 }, {})).toEqual([
+    'UserIDsNotMapped: A program that switches users fails',
+  ]);
+  expect(warnings({ unenforcedLimits: [], mappedIds: 1, substitutesRoot: true }, {})).toEqual([
+    expect.stringContaining('stays root'),
+  ]);
   expect(warnings({ unenforcedLimits: [], mappedIds: 65_537 }, {})).toEqual([]);
 });

@@ -1,13 +1,11 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { isOwnPod } from './own-pods.ts';
 import type { Limited } from './resources.ts';
-import { missingIdsAdvice } from './unmapped-ids.ts';
+import { type IdRules, missingIdsAdvice, substituteRootAdvice } from './unmapped-ids.ts';
 
 /** Features that a node in a user namespace or a container may lack. */
-export interface NodeAbilities {
+export interface NodeAbilities extends IdRules {
   readonly unenforcedLimits: readonly Limited[];
-  /** IDs from 0 up to this exclusive bound exist on the node. If absent, all IDs exist. */
-  readonly mappedIds?: number | undefined;
 }
 
 export interface PodWarning {
@@ -22,16 +20,17 @@ function limitWarnings({ spec }: Pod, name: Limited): readonly PodWarning[] {
   return [{ reason: 'LimitsNotEnforced', message }];
 }
 
-function idWarnings(pod: Pod, mappedIds: number): readonly PodWarning[] {
-  const warning = (problem: string): PodWarning => ({
+function idWarnings(pod: Pod, { mappedIds, substitutesRoot }: IdRules): readonly PodWarning[] {
+  if (mappedIds === undefined) return [];
+  const warning = (problem: string, moreAdvice = ''): PodWarning => ({
     reason: 'UserIDsNotMapped',
-    message: `${problem}: ${missingIdsAdvice(mappedIds)}`,
+    message: `${problem}: ${missingIdsAdvice(mappedIds)}${moreAdvice}`,
   });
   if (mappedIds === 1) {
     // The pod's spec does not show whether its entry point switches users.
-    return isOwnPod(pod)
-      ? []
-      : [warning('A program that switches users stays root, and that of postgres loops forever')];
+    if (isOwnPod(pod)) return [];
+    if (substitutesRoot !== true) return [warning('A program that switches users fails', substituteRootAdvice)];
+    return [warning('A program that switches users stays root, and that of postgres loops forever')];
   }
   // The sandbox and the volumes need these IDs before any container does, and their errors do not give the cause.
   const { runAsUser = 0, runAsGroup = 0, fsGroup = 0, supplementalGroups = [] } = pod.spec.securityContext ?? {};
@@ -40,8 +39,7 @@ function idWarnings(pod: Pod, mappedIds: number): readonly PodWarning[] {
 }
 
 /** Returns a warning for each limit of the node that affects the pod. */
-export function unenforcedSettings(pod: Pod, { unenforcedLimits, mappedIds }: NodeAbilities): readonly PodWarning[] {
-  const aboutLimits = unenforcedLimits.flatMap((name) => limitWarnings(pod, name));
-  const aboutIds = mappedIds === undefined ? [] : idWarnings(pod, mappedIds);
-  return [...aboutLimits, ...aboutIds];
+export function unenforcedSettings(pod: Pod, abilities: NodeAbilities): readonly PodWarning[] {
+  const aboutLimits = abilities.unenforcedLimits.flatMap((name) => limitWarnings(pod, name));
+  return [...aboutLimits, ...idWarnings(pod, abilities)];
 }

@@ -31,6 +31,9 @@ export function missingIdsAdvice(mappedIds: number): string {
   return 'the node has only the ID 0, because your user has no subordinate IDs. As root on the host, install uidmap and run "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 USER", and then create the cluster again';
 }
 
+export const substituteRootAdvice =
+  '. To run such containers as root instead, create it with --arg=kubelet:--substitute-root=true';
+
 /** Returns the user and the groups of a container that the node lacks, such as "user 1000". */
 function unmappedIds(security: LinuxContainerSecurityContext, mappedIds: number): readonly string[] {
   const { run_as_user: user, run_as_username: name = 'root', run_as_group: group } = security;
@@ -44,17 +47,18 @@ function unmappedIds(security: LinuxContainerSecurityContext, mappedIds: number)
   ];
 }
 
+/** Whether the node has a single ID, and runs the pod's containers as root whatever user they ask for. */
+export function runsAllAsRoot(pod: Pod, { mappedIds, substitutesRoot = false }: IdRules): boolean {
+  return mappedIds === 1 && (substitutesRoot || isOwnPod(pod));
+}
+
 /** Throws `configError` unless the container gets the user and the groups that it asks for, or may run as root. */
 export function assertMappedIds(pod: Pod, security: LinuxContainerSecurityContext, rules: IdRules): void {
-  const { mappedIds, substitutesRoot = false } = rules;
-  if (mappedIds === undefined) return;
-  if (mappedIds === 1 && (substitutesRoot || isOwnPod(pod))) return;
+  const { mappedIds } = rules;
+  if (mappedIds === undefined || runsAllAsRoot(pod, rules)) return;
   const missing = unmappedIds(security, mappedIds);
   if (missing.length === 0) return;
-  const substitute =
-    mappedIds === 1
-      ? '. To run such containers as root instead, create it with --arg=kubelet:--substitute-root=true'
-      : '';
+  const substitute = mappedIds === 1 ? substituteRootAdvice : '';
   throw new KubeletError(
     'configError',
     `cannot run as ${missing.join(', ')}: ${missingIdsAdvice(mappedIds)}${substitute}`,

@@ -29,6 +29,7 @@ export interface ContainerConfigInputs {
   readonly devices: NonNullable<ContainerConfig['devices']>;
   readonly resources: LinuxResources;
   readonly security: LinuxContainerSecurityContext;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** Returns the path of a container's log, relative to the pod's log directory. */
@@ -51,6 +52,7 @@ export function containerConfig(inputs: ContainerConfigInputs): ContainerConfig 
     devices: inputs.devices,
     labels: { ...podLabels(pod), [containerNameLabel]: container.name },
     annotations: {
+      ...inputs.annotations,
       [containerHashAnnotation]: containerHash(container),
       [restartCountAnnotation]: String(restartCount),
       [messagePathAnnotation]: container.terminationMessagePath ?? messagePathDefault,

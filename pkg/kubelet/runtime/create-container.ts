@@ -35,8 +35,9 @@ import { hookFailureMessage, runHook, type HookDeps } from './hooks.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { StartError } from './start-error.ts';
 import type { StartGate } from './start-gate.ts';
+import { rejectUserSwitches, type UserSwitchDeps } from './user-switches.ts';
 
-export interface CreateContainerDeps extends Pick<HookDeps, 'version'>, ServiceDependencies {
+export interface CreateContainerDeps extends Pick<HookDeps, 'version'>, ServiceDependencies, UserSwitchDeps {
   readonly cri: Pick<ContainerRuntime, 'createContainer' | 'execSync'>;
   readonly random: Random;
   readonly events: PodEvents;
@@ -139,6 +140,7 @@ export async function createContainer(
       devices: blockDevices({ pod, container, volumes: inputs.volumes }),
       resources,
       security,
+      annotations: await rejectUserSwitches(deps, inputs, container, image.ref),
     });
     request = inUserNamespace(given.addTo(own), config);
   } catch (err) {

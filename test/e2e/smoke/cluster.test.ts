@@ -146,6 +146,15 @@ describe('a quick cluster', () => {
 
   testMemoryLimits(kubectl);
 
+  test('a switch of the user takes effect, or fails if the node has no such user', async () => {
+    const script = "su -s /bin/sh nobody -c 'id -u' 2> /dev/null || echo failed; wc -l < /proc/self/uid_map";
+    expect(['65534\n2\n', 'failed\n1\n']).toContain(await app.inClient(script));
+  });
+
+  test("a pod's groups may open ICMP sockets", async () => {
+    expect(await app.inClient('cat /proc/sys/net/ipv4/ping_group_range')).toMatch(/^0\s/);
+  });
+
   testStopAndSave('quick.tar');
 });
 
