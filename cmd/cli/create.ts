@@ -11,9 +11,11 @@ import {
   type CreateRequest,
   type FrontEnd,
 } from '../../pkg/cluster/create.ts';
+import { hasRecord } from '../../pkg/cluster-model/state/cluster-record.ts';
 import { defaultName } from '../../pkg/cluster/directories.ts';
 import { NoDriverError } from '../../pkg/cluster/drivers/drivers.ts';
 import { runDemo } from '../../pkg/cluster/operations/demo.ts';
+import { demoSettings } from '../../pkg/cluster/operations/demo-settings.ts';
 import { runSimulatedDemo } from '../../pkg/cluster/operations/simulated-demo.ts';
 import { environmentCluster } from '../../pkg/cluster/select.ts';
 import type { CommandLine } from './command-line.ts';
@@ -98,8 +100,14 @@ export async function create(line: CommandLine, session: Session): Promise<void>
 export async function demo(line: CommandLine, session: Session): Promise<void> {
   const request = { ...requestOfCreate(line, session), reuse: true };
   const host = { ...session.host(), write: session.write };
+  const exists = hasRecord(session.clusters().locate(request.cluster).stateDirectory);
+  const spec = exists ? request.spec : await demoSettings(request.spec, host);
   try {
-    await createAndReport(session, request, { whenReported: (cluster) => runDemo({ ...host, ...cluster }) });
+    await createAndReport(
+      session,
+      { ...request, spec },
+      { whenReported: (cluster) => runDemo({ ...host, ...cluster }) },
+    );
   } catch (err) {
     if (!(err instanceof NoDriverError) || request.spec.driver !== undefined) throw err;
     await runSimulatedDemo(host, { message: err.message, fix: err.driverFix });

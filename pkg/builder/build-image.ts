@@ -4,14 +4,12 @@ import path from 'node:path';
 import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { ignoreErrno } from '../base/errors.ts';
-import { hasNamedVersion } from '../cri/client/substitutes.ts';
 import type { NetworkSettings } from '../cluster-model/config/cluster-settings.ts';
 import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
 import { removePath } from '../host/removal.ts';
 import { namedRow } from '../images/oci/image-archives.ts';
 import { layoutImages } from '../images/oci/layout-index.ts';
-import { builtInBaseWarning } from '../images/store/built-in-images.ts';
-import { imagePlaces, isBuiltInImage } from '../images/store/cluster-images.ts';
+import { imagePlaces } from '../images/store/cluster-images.ts';
 import { pulledTags, validPins } from './base-images.ts';
 import { BuildCache, contextCopyName } from './build-cache.ts';
 import { BuildOutput } from './build-output.ts';
@@ -64,11 +62,6 @@ async function runSteps(request: BuildRequest, setup: BuildSetup): Promise<void>
   );
   if (exitCode !== 0) {
     throw output.failure(exitCode);
-  }
-  for (const [name, digest] of network.offline ? [] : Object.entries(output.baseImages)) {
-    if (hasNamedVersion(name) && isBuiltInImage(places, name, digest)) {
-      progress.note(`Warning: ${builtInBaseWarning(name)}`);
-    }
   }
   await cache.locked(() => {
     const baseImages = { ...cache.record.baseImages, ...output.baseImages };

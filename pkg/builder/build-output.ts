@@ -14,6 +14,10 @@ const fixes: readonly (readonly [RegExp, Advice])[] = [
   [/x509: /, advice`trust the CA of the server with ${coxswain('start', '--ca', 'FILE')}`],
   [/^cannot pull .*(authoriz|denied|authentication)/is, 'check the name, and log in with "docker login"'],
   [/no match for platform/, 'use a base image for that platform, or omit --platform'],
+  [
+    /^cannot pull docker\.io\/library\/(nginx|busybox):.*(dial tcp|the host cannot reach)/s,
+    advice`check the host's network, or run ${coxswain('start', '--offline')} to use the built-in image`,
+  ],
   [/^cannot pull /, "check the image's name, and that the host can reach its registry"],
   [
     /": not found$|^lstat .*no such file/,

@@ -3,7 +3,6 @@ import { symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { resolveInRoot } from '../base/files/resolve-in-root.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import { hasNamedVersion } from '../cri/client/substitutes.ts';
 import { fingerprint } from './fingerprint.ts';
 import { nginxTags } from './workload-images.ts';
 
@@ -48,9 +47,4 @@ test('the nginx aliases of an unavailable Debian release go to the next release'
     bookworm: ['1.14.2', '1.14', '1.15.12', '1.16.0', '1.16.1'],
     trixie: ['latest'],
   });
-});
-
-test('no alias of nginx except latest counts as the version that it names', () => {
-  const aliases = [...nginxTags(() => true).values()].flat();
-  expect(aliases.filter((tag) => hasNamedVersion(`docker.io/library/nginx:${tag}`))).toEqual(['latest']);
 });

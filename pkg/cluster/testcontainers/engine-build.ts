@@ -4,8 +4,6 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { errorMessage } from '../../base/errors.ts';
-import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { BuildRequest } from '../../builder/build-request.ts';
 import { listContext, type ContextFile } from '../../builder/context-files.ts';
 import { dockerfileImages, replaceDockerfileImages } from '../../builder/dockerfile/dockerfile-images.ts';
@@ -13,7 +11,6 @@ import { readLibraryBuild } from '../../builder/library-options.ts';
 import type { BuildImageOptions } from '../../cluster-model/contracts/workload-cluster.ts';
 import { engineFacts, unlessMissing } from '../drivers/docker/engine.ts';
 import type { ListedImage } from '../../images/list-images.ts';
-import { builtInBaseWarning } from '../../images/store/built-in-images.ts';
 import { tarStream, type TarEntry } from '../../images/oci/tar-stream.ts';
 import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
 import { followBuild } from './engine-build-output.ts';
@@ -39,7 +36,8 @@ async function copyBaseImage({ docker, loader }: EngineBuilder, { name, id }: Li
 
 /**
  * Gives the engine a base image, and returns its name there if that is another one. As in a pod, a loaded image comes
- * first, and a built-in one last. The builder reports an image that is missing, unless its stage is skipped.
+ * first, and only an offline cluster uses a built-in one. The builder reports an image that is missing, unless its
+ * stage is skipped.
  */
 async function provideBaseImage(
   builder: EngineBuilder,
@@ -53,14 +51,8 @@ async function provideBaseImage(
     return isInEngine ? undefined : copyBaseImage(builder, loaded);
   }
   if (engineId !== undefined) return undefined;
+  if (builder.pull !== undefined) return builder.pull(name).catch(() => undefined);
   const builtIn = clusterImages.find((image) => image.name === name && image.source === 'built-in');
-  if (builder.pull !== undefined) {
-    return builder.pull(name).catch((err: unknown) => {
-      if (builtIn === undefined || !hasNamedVersion(name) || !isConnectionFailure(errorMessage(err))) return undefined;
-      process.emitWarning(builtInBaseWarning(name), 'CoxswainWarning');
-      return copyBaseImage(builder, builtIn);
-    });
-  }
   if (builtIn !== undefined) return copyBaseImage(builder, builtIn);
   throw new Error(`the cluster is offline, and neither it nor the engine has ${name}; pull or load that image first`);
 }

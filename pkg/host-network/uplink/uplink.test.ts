@@ -161,7 +161,3 @@ test('a runtime connects directly to the names in its /etc/hosts', async () => {
   const noProxy = execFileSync('sh', ['-c', `${script} printf %s "$NO_PROXY"`], { encoding: 'utf8' });
   expect(noProxy.split(',').slice(-3)).toEqual(['kind-worker', 'registry', 'registry.test']);
 });
-
-test('tells "create" whether built-in images replace those of Docker Hub', async () => {
-  expect(await get('/docker-hub', { 'x-coxswain-machine': 'k1' })).toBe('unreachable');
-});

@@ -16,7 +16,6 @@ import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/outbound/hosts-files.ts';
 import { LayerCache } from '../../images/registry/layer-cache.ts';
 import { isDigest } from '../../images/oci/oci.ts';
-import { Reachability } from '../../images/outbound/reachability.ts';
 import {
   RegistryError,
   registryListener,
@@ -53,17 +52,10 @@ class UplinkRoutes {
   readonly #images: NodeImages;
   readonly #proxy: UplinkProxy;
   readonly #cache: LayerCache;
-  readonly #reachability: Reachability;
   constructor(options: UplinkOptions, ca: string) {
     const { root, config, env, logger } = options;
-    this.#reachability = new Reachability(config.network, env);
-    const isReachable = (registry: string): Promise<boolean> => this.#reachability.check(registry);
-    void isReachable('docker.io');
     this.#options = options;
-    this.#images = new NodeImages(config.layout, {
-      ...nodeImagesOptions(root, config, options.containerUrl),
-      isReachable,
-    });
+    this.#images = new NodeImages(config.layout, nodeImagesOptions(root, config, options.containerUrl));
     this.#proxy = new UplinkProxy({ ...options, network: config.network, ca });
     this.#cache = LayerCache.ofUser(env, logger);
   }
@@ -109,8 +101,6 @@ class UplinkRoutes {
     const { pathname, search, searchParams } = new URL(url, 'http://uplink');
     if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
     if (pathname === reloadPortsPath) return this.#reloadPorts(response);
-    if (pathname === '/docker-hub')
-      return void response.end((await this.#reachability.check('docker.io')) ? 'reachable' : 'unreachable');
     const [, index, rest = ''] = /^\/mirrors\/(\d+)\/v2(\/.*)$/.exec(pathname) ?? [];
     const mirror = network.mirrors[Number(index)];
     if (mirror === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');

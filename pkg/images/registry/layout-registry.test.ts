@@ -8,7 +8,7 @@ import { layoutRegistry } from './layout-registry.ts';
 
 const directory = temporaryDirectory('registry-');
 const stop = new AbortController();
-let [port, isReachable, running] = [0, false, Promise.resolve()];
+let [port, hasMirror, running] = [0, false, Promise.resolve()];
 
 /** The content of each image names its layout. */
 const imageOf = (from: string, name: string): ReturnType<typeof sampleImage> => sampleImage(`${from} ${name}`);
@@ -35,13 +35,13 @@ beforeAll(async () => {
     {
       key: 'k1',
       saved: path.join(directory, 'saved'),
-      isReachable: () => Promise.resolve(isReachable),
+      isOffline: () => !hasMirror,
       advice: (registry) => (registry === 'docker.io' ? 'load it' : undefined),
     },
   ).run(stop.signal);
   await listening(port);
 });
-beforeEach(() => (isReachable = false));
+beforeEach(() => (hasMirror = false));
 afterAll(async () => {
   stop.abort();
   await running;
@@ -80,8 +80,8 @@ test('Docker names the registry in the path', async () => {
   expect(headers.get('docker-content-digest')).toBe(imageOf('here', 'localhost/nginx:1').manifest.digest);
 });
 
-test('a built-in image is not served while its registry is reachable, but loaded images and components are', async () => {
-  isReachable = true;
+test('a built-in image is not served if its registry has a mirror, but loaded images and components are', async () => {
+  hasMirror = true;
   const names = ['nginx:1', 'coxswain:current', 'app:2'].map(hub);
   expect(await Promise.all(names.map((name) => originOf(name)))).toEqual([404, 'here', 'here']);
 });
@@ -93,7 +93,7 @@ test('the status line for an absent tag or digest lists the images and gives adv
   expect(pinned.statusText).toMatch(/^image redis@sha256:0+ is not in this cluster, which has app, busybox, /);
 });
 
-test('containerd is redirected to the registry of a missing image or version, whose error it then reports', async () => {
+test('containerd is redirected to the registry of a missing or built-in image, whose error it then reports', async () => {
   const other = await freePort();
   const layout = path.join(directory, 'here');
   const served = layoutRegistry(layout, { host: '127.0.0.1', port: other }, { isOnline: true }).run(stop.signal);
@@ -116,7 +116,7 @@ test('containerd is redirected to the registry of a missing image or version, wh
     200,
     404,
     'https://registry-1.docker.io/v2/library/nginx/manifests/1',
-    200,
+    'https://registry-1.docker.io/v2/library/nginx/manifests/1.26',
   ]);
 });
 

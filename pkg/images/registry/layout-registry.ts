@@ -2,7 +2,6 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { isIP } from 'node:net';
 import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
-import { hasNamedVersion } from '../../cri/client/substitutes.ts';
 import type { RegistryMirror } from '../../cluster-model/config/cluster-settings.ts';
 import { serveUntil, type ListenAddress } from '../../host/serve-until.ts';
 import { hostnameOf, isLoopback } from '../outbound/host-proxy.ts';
@@ -31,10 +30,8 @@ export interface NodeImagesOptions {
   readonly replaced?: string | undefined;
   /** The cluster's local registry. Only nodes get its images. */
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
-  /** Set unless the cluster is offline. A built-in image then never stands in for another version. */
+  /** Set unless the cluster is offline. Only an offline cluster gets built-in images. */
   readonly isOnline?: boolean | undefined;
-  /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
-  readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
   /** Whether the cluster's settings keep it from a registry. Only then is the tag of a pulled image served. */
   readonly isOffline?: ((registry: string) => boolean) | undefined;
   /** Returns what an external registry has under a full image name now. */
@@ -137,7 +134,7 @@ export class NodeImages {
   }
 
   async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
-    const { pushed, isOnline, isReachable, isOffline } = this.#options;
+    const { pushed, isOnline, isOffline } = this.#options;
     const found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
     // A digest names the same content everywhere.
     if (wanted.reference === found?.digest) return found;
@@ -148,8 +145,8 @@ export class NodeImages {
     const { registry = 'docker.io' } = wanted;
     if (found.origin === 'pulled') return isOffline?.(registry) === true ? found : undefined;
     if (found.origin !== 'built-in') return found;
-    if (isOnline === true && !hasNamedVersion(taggedName(wanted))) return undefined;
-    return (await isReachable?.(registry)) === true ? undefined : found;
+    // An offline cluster can still have a mirror of the registry.
+    return isOnline === true || isOffline?.(registry) === false ? undefined : found;
   }
 
   /** Serves a request, or throws RegistryError. `elsewhere` is tried first, and returns whether it has responded. */

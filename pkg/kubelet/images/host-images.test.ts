@@ -24,8 +24,8 @@ async function start(
   offline: boolean,
   pulled: string | Error,
   imagePullPolicy = 'IfNotPresent',
-  image = 'nginx:1.26',
 ): Promise<readonly string[]> {
+  const image = 'nginx:1.26';
   writeFileSync(file, JSON.stringify({ offline, builtIn: { [`docker.io/library/${image}`]: ['built'] } }));
   const [clock, seen] = [new VirtualClock(), [] as string[]];
   const events = new PodEvents(clock);
@@ -52,25 +52,19 @@ test('with outbound access, a built-in image on the node counts as absent', asyn
   expect(await start(false, 'real', 'Never')).toEqual(['none', 'Warning ErrImageNeverPull']);
 });
 
-test('warns when a pull returns the built-in image', async () => {
-  expect(await start(false, 'built')).toEqual(['built', 'Normal Pulling', 'Normal Pulled', 'Warning BuiltInImage']);
-});
-
 const manifest = 'https://registry-1.docker.io/v2/library/nginx/manifests/1.26';
 
 test.each([
   `Head "${manifest}": dial tcp: lookup registry-1.docker.io on [::1]:53: read: connection refused`,
   `Head "${manifest}": dial tcp 192.0.2.1:443: connect: network is unreachable`,
   'Get "https://registry-1.docker.io/v2/": dial tcp: lookup registry-1.docker.io: no such host',
-])('a node that pulls directly uses the built-in image after the error %s', async (message) => {
-  expect(await start(false, new Error(message))).toEqual(['built', 'Normal Pulling', 'Warning BuiltInImage']);
-});
-
-test.each(['nginx:1.14.2', 'busybox:1.37'])('%s has another version, so it is used only offline', async (image) => {
-  const error = new Error(`Head "${manifest}": dial tcp 192.0.2.1:443: connect: network is unreachable`);
-  expect(await start(false, error, 'IfNotPresent', image)).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
-  expect(await hostImages.pullAdvice(`docker.io/library/${image}`, error.message)).toContain('has another version');
-  expect(await start(true, error, 'Always', image)).toEqual(['built', 'Normal Pulling', 'Normal BuiltInImage']);
+  'the host cannot reach registry-1.docker.io:443: connect ETIMEDOUT',
+])('only an offline cluster uses the built-in image after the error %s', async (message) => {
+  const error = new Error(message);
+  expect(await start(false, error)).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
+  expect(await hostImages.pullAdvice('docker.io/library/nginx:1.26', message)).toContain('"coxswain start --offline"');
+  expect(await hostImages.pullAdvice('docker.io/library/redis:8', message)).toBeUndefined();
+  expect(await start(true, error, 'Always')).toEqual(['built', 'Normal Pulling', 'Normal BuiltInImage']);
 });
 
 test.each([
@@ -78,7 +72,6 @@ test.each([
   `Head "${manifest}": proxyconnect tcp: dial tcp 192.0.2.1:3128: connect: connection refused`,
   'failed to copy: Get "https://production.cloudflare.docker.com/blobs/data": dial tcp 192.0.2.1:443: i/o timeout',
   'net/http: TLS handshake timeout',
-  'the host cannot reach registry-1.docker.io:443: the proxy responded with 407',
 ])('a built-in image does not hide the error "%s"', async (message) => {
   expect(await start(false, new Error(message))).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
 });

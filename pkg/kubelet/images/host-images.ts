@@ -8,7 +8,6 @@ import { decryptText } from '../../base/crypto/aes-gcm.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { parseJsonObject, textsOf } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
-import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
@@ -26,9 +25,12 @@ interface Settings {
 /** Longer than the host's timeout for a credential helper. */
 const requestMsMax = 40_000;
 const deniedPattern = /unauthorized|authorization failed|access denied|denied:|no basic auth|403 Forbidden/i;
+/** The first request of a pull got no connection, from the node or from the host that pulls for it. */
+const unreachablePattern = /(?:\/v2\/|\/manifests\/[^"]*)": dial tcp|the host cannot reach /;
 const offlineAdvice =
   'the cluster is offline, so it reaches only registries that run in it: use "coxswain load IMAGE", or run "coxswain start --offline=false"';
-const standInAdvice = "Coxswain's built-in image of this name has another version, so only an offline cluster uses it";
+const builtInAdvice =
+  'to use the built-in image of this name, which differs from the official one, run "coxswain start --offline"';
 
 /** Image settings that the host of a local cluster passes to a node. On other nodes, the file is absent. */
 export class HostImages {
@@ -56,9 +58,9 @@ export class HostImages {
   /** Returns a sentence for a failed pull, if the cluster's settings can be the cause. */
   async pullAdvice(fullName: string, error: string): Promise<string | undefined> {
     const { offline = false, builtIn } = await this.#settings();
-    if (offline) return isConnectionFailure(error) ? offlineAdvice : undefined;
+    if (offline) return unreachablePattern.test(error) ? offlineAdvice : undefined;
     if (deniedPattern.test(error)) return this.#loginAdvice(fullName.replace(/\/.*/, ''));
-    return builtIn?.[fullName] === undefined || hasNamedVersion(fullName) ? undefined : standInAdvice;
+    return builtIn?.[fullName] !== undefined && unreachablePattern.test(error) ? builtInAdvice : undefined;
   }
 
   async #loginAdvice(registry: string): Promise<string | undefined> {

@@ -8,7 +8,6 @@ import { CriError } from '../../cri/client/cri-error.ts';
 import { imageNameError, normalizeImage } from '../../cri/client/image-name.ts';
 import type { PullClient } from '../../cri/client/pull-client.ts';
 import type { Image, SandboxConfig } from '../../cri/client/messages.ts';
-import { hasNamedVersion, isConnectionFailure } from '../../cri/client/substitutes.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { CrashBackoff } from '../pod/crash-backoff.ts';
 import { podUid } from '../contracts/labels.ts';
@@ -154,8 +153,7 @@ export class ImagePuller {
     const nodeCredentials = (): ReturnType<CredentialLookup> => (lookup ??= this.#nodeCredentials(full, pod));
     const mayUse = async ({ id }: Image): Promise<boolean> =>
       this.#records === undefined || this.#records.mayUse(image, id, credentials, nodeCredentials);
-    // Unless the cluster is offline, treat a built-in image as absent: only a pull shows whether the registry is
-    // reachable.
+    // Unless the cluster is offline, a built-in image counts as absent.
     const builtIn = present && (await this.#hostImages?.builtIn(full, present.id));
     if (present !== undefined && policy !== 'Always' && builtIn?.offline !== false && (await mayUse(present))) {
       this.#events.container(
@@ -180,10 +178,7 @@ export class ImagePuller {
     const endsAnonymously = credentials.length === 0 && ofNode.length > 0 && (await this.#hostImages?.isPresent());
     const attempts = [...credentials, ...ofNode, ...(endsAnonymously === true ? [undefined] : [])];
     // Servers and the node image pull directly. Other nodes get a built-in image from their cluster's registry.
-    const substitute = (error: string): Image | undefined => {
-      const isAllowed = builtIn?.offline === true || (hasNamedVersion(full) && isConnectionFailure(error));
-      return builtIn !== undefined && isAllowed ? present : undefined;
-    };
+    const substitute = builtIn?.offline === true ? present : undefined;
     const what = { image, full, key, sandbox, signal, substitute, formerId: present?.id };
     const pulled = await this.#pull(pod, container, { ...what, credentials: attempts });
     this.#reportBuiltIn(pod, container, await this.#hostImages?.builtIn(full, pulled.ref));
@@ -192,9 +187,8 @@ export class ImagePuller {
 
   #reportBuiltIn(pod: Pod, container: Container, builtIn: { readonly offline: boolean } | undefined): void {
     if (builtIn === undefined) return;
-    const cause = builtIn.offline ? 'the cluster is offline' : 'its registry is unreachable';
-    const message = `Using Coxswain's built-in image for "${container.image ?? ''}" because ${cause}`;
-    this.#events.container(pod, container.name, builtIn.offline ? 'Normal' : 'Warning', 'BuiltInImage', message);
+    const message = `Using Coxswain's built-in image for "${container.image ?? ''}" because the cluster is offline`;
+    this.#events.container(pod, container.name, 'Normal', 'BuiltInImage', message);
   }
 
   async #inspect(pod: Pod, container: Container, full: string): Promise<Image | undefined> {
@@ -232,8 +226,8 @@ export class ImagePuller {
       readonly signal: AbortSignal;
       /** The image that the node had under this name. */
       readonly formerId: string | undefined;
-      /** Returns the image to use after a pull has failed with this error, if there is one. */
-      readonly substitute: (error: string) => Image | undefined;
+      /** The image to use if the pull fails. */
+      readonly substitute: Image | undefined;
     },
   ): Promise<PullableImage> {
     const { image, full, key, credentials, sandbox, signal } = what;
@@ -265,8 +259,7 @@ export class ImagePuller {
       signal.throwIfAborted();
       const nowMs = this.#clock.nowMs();
       const cause = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
-      const substitute = what.substitute(cause);
-      if (substitute !== undefined) return pullable(substitute);
+      if (what.substitute !== undefined) return pullable(what.substitute);
       const advice = await this.#hostImages?.pullAdvice(full, cause);
       const text = advice === undefined ? cause : `${cause}; ${advice}`;
       const [reason, message] = pullFailure(image, text);

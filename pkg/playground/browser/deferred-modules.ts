@@ -249,7 +249,6 @@ export const deferredModules: readonly string[] = [
   'pkg/controller/volume/directory-volume.ts',
   'pkg/controller/volume/unused-condition.ts',
   'pkg/cri/client/cri-error.ts',
-  'pkg/cri/client/substitutes.ts',
   'pkg/embedded/convert-snapshot.ts',
   'pkg/embedded/fake-nodes/fake-kubelet.ts',
   'pkg/embedded/fake-nodes/fake-node.ts',

@@ -207,17 +207,13 @@ describe('a cluster whose packets to Docker Hub are dropped', () => {
   const drop = (verb: string): Promise<unknown> =>
     host.run(['iptables', verb, 'INPUT', '-p', 'tcp', '-d', mockAddress, '--dport', '443', '-j', 'DROP']);
 
-  test('runs the built-in nginx with a warning, and the real one when the network is back', async () => {
+  test('fails to pull nginx with advice, and runs the real one when the network is back', async () => {
     await host.coxswain(['delete', '--all']);
     await drop('-A');
-    expect(await host.create('third', ['--quick', `--ca=${host.caFile}`])).toContain('cannot reach Docker Hub');
+    await host.create('third', ['--quick', `--ca=${host.caFile}`]);
     const pod = { image: 'nginx:1.26', imagePullPolicy: 'IfNotPresent' } as const;
-    expect(await host.runPods([pod])).toEqual(['built-in']);
-    expect(await host.events('BuiltInImage')).toEqual([
-      `Warning: Using Coxswain's built-in image for "nginx:1.26" because its registry is unreachable`,
-    ]);
-    // A pull that waits for a timeout ends without this event.
-    expect(await host.events('Pulled')).toEqual([expect.stringContaining('Successfully pulled image "nginx:1.26"')]);
+    expect(await host.runPods([pod])).toEqual([expect.stringMatching(/^FAILS: .*"coxswain start --offline"/)]);
+    expect(await host.events('BuiltInImage')).toEqual([]);
     await drop('-D');
     expect(await host.runPods([pod])).toEqual(['registry-1.docker.io/library/nginx:1.26']);
   });

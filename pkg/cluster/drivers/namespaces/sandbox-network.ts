@@ -96,13 +96,6 @@ export class SandboxNetwork {
     return sandboxFiles.networkNotice.read(this.#paths.root);
   }
 
-  /** Whether the uplink process serves built-in images because it cannot reach Docker Hub. */
-  async isHubUnreachable(): Promise<boolean> {
-    const key = readRegistryConfig(this.#paths.root)?.key;
-    if (this.#wanted.offline || key === undefined) return false;
-    return (await this.#askUplink('/docker-hub', key).catch(() => 'unknown')) === 'unreachable';
-  }
-
   /** Waits until the uplink process has started, and returns the text of its response. */
   async #askUplink(urlPath: string, key: string): Promise<string> {
     const socketPath = this.#uplinkSocket;

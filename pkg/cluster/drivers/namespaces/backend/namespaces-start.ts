@@ -7,7 +7,6 @@ import { removeWorkers } from '../../../modes/kubeadm/remove-workers.ts';
 import { reopenDockerEndpoint } from '../../../../builder/docker-endpoint.ts';
 import type { ClusterNode } from '../../../../cluster-model/contracts/node.ts';
 import { isControlPlane } from '../../../../cluster-model/contracts/topology.ts';
-import { unreachableHubWarning } from '../../../../images/outbound/reachability.ts';
 import { stopWorkloads } from '../../../modes/shutdown/stop-workloads.ts';
 import type { NamespacesOptions } from './options.ts';
 import type { BackendContext, StartRequest } from '../../backend.ts';
@@ -58,14 +57,13 @@ export async function removeSurplusWorkers(
 }
 
 async function printNotices(start: NamespacesStart, nodes: readonly ClusterNode[]): Promise<void> {
-  const { driver, mode } = start.cluster;
+  const { mode } = start.cluster;
   const { changes } = start.request;
   const { print } = start.context.host;
   const mayBeOlder = start.wasRunning && changes.kubernetesVersion === undefined;
   if (mayBeOlder && (await mode.runsOtherBuild(start.cluster, nodes))) {
     print(advice`The cluster runs another build of Coxswain. Run ${coxswain('upgrade')} to upgrade it.`);
   }
-  if (await driver.network.isHubUnreachable()) print(`Warning: ${unreachableHubWarning}`);
 }
 
 /** Completes the work on images and the build engine, and resolves when the cluster would survive a power cut. */

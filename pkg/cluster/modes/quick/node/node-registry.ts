@@ -29,7 +29,6 @@ export function nodeRegistry({ layout, replaced }: ImagePlaces): NodeRegistry {
   return {
     service: layoutRegistry(layout, address, {
       replaced,
-      isReachable,
       isOnline: !offline,
       registryDigest: (name) => currentDigest(name, access),
     }),
