@@ -19,6 +19,11 @@ function missingControllers(cgroup: string): readonly string[] {
   return needed.filter((name) => !present.includes(name));
 }
 
+/** Whether this is a cgroup v2 in which no CPU limit can be set. */
+export function lacksCpuController(cgroup: string): boolean {
+  return isUnified(cgroup) && missingControllers(cgroup).includes('cpu');
+}
+
 /** Returns a problem if no cgroups are mounted below `root`, or if the kernel lacks a controller that pods need. */
 export function controllerProblem(root = cgroupRoot): CgroupProblem | undefined {
   const missing = isUnified(root) ? missingControllers(root) : needed.filter((name) => !existsSync(`${root}/${name}`));
@@ -69,7 +74,7 @@ export function cpuDelegationProblem(
 ): string | undefined {
   const problem = delegationProblem(root, proc, runtime);
   if (problem !== undefined) return problem;
-  const lacksCpu = missingControllers(path.join(root, userManager(proc))).includes('cpu');
+  const lacksCpu = lacksCpuController(path.join(root, userManager(proc)));
   return lacksCpu ? 'systemd does not delegate the cpu controller' : undefined;
 }
 

@@ -4,6 +4,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { errorMessage } from '../../base/errors.ts';
 import type { BuildRequest } from '../../builder/build-request.ts';
 import { listContext, type ContextFile } from '../../builder/context-files.ts';
 import { dockerfileImages, replaceDockerfileImages } from '../../builder/dockerfile/dockerfile-images.ts';

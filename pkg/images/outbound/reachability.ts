@@ -6,7 +6,7 @@ import { proxyFor } from './host-proxy.ts';
 import { mirrorApi, registryApi } from './hosts-files.ts';
 
 export const unreachableHubWarning =
-  "this host cannot reach Docker Hub, so pods get Coxswain's built-in nginx and busybox, which differ from the official images";
+  'this host cannot reach Docker Hub; with COXSWAIN_OFFLINE=1, pods get the built-in nginx and busybox';
 
 /** A host that gets no response for this long is on a network that drops its packets. */
 const connectMsMax = 15_000;

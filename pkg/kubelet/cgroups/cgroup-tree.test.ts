@@ -13,7 +13,7 @@ beforeEach(() => {
 
 /** Plain directories stand in for the kernel's hierarchies, so written values can be read back. */
 function tree(...mounts: readonly (readonly [directory: string, type: string, options: string])[]): CgroupTree {
-  for (const [directory] of mounts) mkdirSync(path.join(root, directory));
+  for (const [directory] of mounts) mkdirSync(path.join(root, directory), { recursive: true });
   const mountinfo = mounts
     .map(
       ([directory, type, options], index) =>

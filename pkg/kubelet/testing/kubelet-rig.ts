@@ -15,7 +15,7 @@ import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { ProcessPaths } from '../cgroups/process-groups.ts';
+import { ProcessGroups, type ProcessPaths } from '../cgroups/process-groups.ts';
 import type { SliceUnits } from '../cgroups/systemd-units.ts';
 import { settingsFrom } from '../settings/config.ts';
 import { Kubelet } from '../kubelet.ts';
@@ -197,7 +197,7 @@ export class KubeletRig {
       addresses: ['192.168.1.101'],
       rootDir: this.directory,
       logLinksDir: path.join(this.directory, 'links'),
-      cgroups: this.cgroups,
+      cgroups: this.processPaths === undefined ? this.cgroups : new ProcessGroups(this.clock, this.processPaths),
       slices: this.slices,
       cgroupRoot: path.join(this.directory, 'cgroup'),
       processPaths: this.processPaths,

@@ -20,7 +20,7 @@ import {
 } from '../../../cluster-model/contracts/topology.ts';
 import { bootNode, killNode } from './boot.ts';
 import { isNodePaused, pauseNode, resumeNode } from './pause-node.ts';
-import { controllerProblem, delegatedScope, isBelowUserManager } from '../../../host/cgroup-support.ts';
+import { delegatedScope, isBelowUserManager, lacksCpuController } from '../../../host/cgroup-support.ts';
 import { cgroupRoot } from '../../../host/cgroups.ts';
 import { poll } from '../../../host/poll.ts';
 import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
@@ -150,8 +150,7 @@ export class NamespaceNode implements ClusterNode {
   get notice(): string | undefined {
     const sandbox = this.#pids?.[0];
     if (sandbox === undefined) return undefined;
-    const limitsCpu =
-      sandboxHasCgroups(this.#paths.root) && controllerProblem(`/proc/${sandbox}/root${cgroupRoot}`) === undefined;
+    const limitsCpu = sandboxHasCgroups(this.#paths.root) && !lacksCpuController(`/proc/${sandbox}/root${cgroupRoot}`);
     const limits = [
       ...(limitsCpu ? [] : ['does not enforce CPU limits']),
       ...(hasSingleId(sandbox) ? ['cannot run containers as another user than root'] : []),
