@@ -19,9 +19,9 @@ function missingControllers(cgroup: string): readonly string[] {
   return needed.filter((name) => !present.includes(name));
 }
 
-/** Whether this is a cgroup v2 in which no CPU limit can be set. */
+/** Whether this is a cgroup v2 that can limit memory and processes, but not CPU. */
 export function lacksCpuController(cgroup: string): boolean {
-  return isUnified(cgroup) && missingControllers(cgroup).includes('cpu');
+  return isUnified(cgroup) && missingControllers(cgroup).join() === 'cpu';
 }
 
 /** Returns a problem if no cgroups are mounted below `root`, or if the kernel lacks a controller that pods need. */
