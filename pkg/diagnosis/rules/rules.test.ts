@@ -417,6 +417,37 @@ test('a Service may select a label that only the pod has', () => {
   expect(problemsOf(modelOf(cluster.with([['pods/default/web-1-a', named]])))).toEqual([]);
 });
 
+describe('a selector that matches no pods', () => {
+  const problemWith = (name: string, selector: Fields, container: Fields = {}): Problem => {
+    const service = stored('Service', name, { spec: { selector, ports: [{ port: 8081, targetPort: 80 }] } });
+    const pod = { status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] } };
+    return only({ pod, container, others: { [`services/default/${name}`]: service } });
+  };
+
+  test.each([
+    ['nothing in common', { app: 'result' }, {}],
+    ['another port', { app: 'result' }, { ports: [{ containerPort: 9090 }] }],
+    ['a label that it lacks', { component: 'result' }, {}],
+  ])('is not blamed on the only workload, which has %s', (_, selector, container) => {
+    const problem = problemWith('result', selector, container);
+    expect(problem.workload).toBe('services/default/result');
+    expect(problem.suggestion).toBeUndefined();
+    expect(problem.command).toBeUndefined();
+  });
+
+  test.each([
+    ['a similar name', 'web-service', { app: 'shop' }, {}],
+    ['a similar label', 'shop', { app: 'Web' }, {}],
+    ['the value under another key', 'shop', { name: 'web' }, {}],
+    ['all labels but the version', 'shop', { app: 'web', version: 'v2' }, {}],
+    ['the target port', 'shop', { app: 'shop' }, { ports: [{ containerPort: 80 }] }],
+  ])('gets the labels of a workload that has %s', (_, name, selector, container) => {
+    expect(problemWith(name, selector, container).suggestion).toBe(
+      `kubectl set selector service ${name} app=web --namespace=default`,
+    );
+  });
+});
+
 test('the fix for an undeclared targetPort is uncertain for an unknown image', () => {
   const service = stored('Service', 'web', { spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }] } });
   const { sentence, reasoning, command, suggestion } = only({

@@ -4,6 +4,7 @@ import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { objectsOf, servicesFor, type ServiceView } from '../model/model.ts';
 import { relatedResources, type Related } from '../model/related.ts';
 import { sameItems } from '../model/reuse.ts';
+import { similarName } from '../model/similar-name.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, listCommand } from './commands.ts';
 import { kubectlCommand } from './kubectl-command.ts';
@@ -42,19 +43,51 @@ function serviceFields(cause: string, { id, service }: ServiceView) {
   return { key: `${cause}/${id}`, workload: id, evidence: [id], nextStep: describeCommand(id), message: '', since };
 }
 
-/** Guesses the workload that a Service was meant for: one with its name, or with the most labels in common. */
-function intendedWorkload({ service }: ServiceView, { workloads, services }: Neighbors): Workload | undefined {
-  const { name } = service.metadata;
-  const selector = Object.entries(service.spec?.selector ?? {});
-  const score = (workload: Workload): number =>
-    (workload.name === name ? 10 : 0) + selector.filter(([key, value]) => workload.labels[key] === value).length;
-  const candidates = workloads.filter(
-    (workload) =>
-      Object.keys(workload.labels).length > 0 &&
-      (workload.name === name || servicesFor(workload, services).length === 0),
-  );
-  if (candidates.length === 1) return candidates[0];
-  return candidates.filter((workload) => score(workload) > 0).sort((a, b) => score(b) - score(a))[0];
+/** Reports whether a workload declares a port that a Service targets. */
+function declaresTargetPort({ pods }: Workload, { service }: ServiceView): boolean {
+  const targets = (service.spec?.ports ?? []).map(({ targetPort, port }) => targetPort ?? port);
+  const declared = pods[0]?.pod.spec?.containers.flatMap(({ ports }) => ports ?? []) ?? [];
+  return declared.some(({ name, containerPort }) => targets.some((port) => port === containerPort || port === name));
+}
+
+/** The labels that say which program a pod runs. Others, such as the release, are shared by unrelated pods. */
+const identityLabel = /(^|[/-])(app|name|run|component|tier|role)$/;
+
+/** Reports whether a selector names a workload, apart from a typo, a wrong key or a label such as the version. */
+function resemblesLabels(selector: Labels, { name, labels }: Workload): boolean {
+  const isNear = ([key, value]: readonly [string, string]): boolean => {
+    const actual = Object.hasOwn(labels, key) ? labels[key] : undefined;
+    if (actual === undefined) return value === name || Object.values(labels).includes(value);
+    return actual === value || similarName(value, [actual]) !== undefined;
+  };
+  const entries = Object.entries(selector);
+  const identities = entries.filter(([key]) => identityLabel.test(key));
+  const namesAnother = identities.some((entry) => Object.hasOwn(labels, entry[0]) && !isNear(entry));
+  return !namesAnother && (identities.length > 0 ? identities : entries).some(isNear);
+}
+
+/** Weighs the evidence that a Service was meant for a workload. Zero means that there is none. */
+function intentScore(view: ServiceView, workload: Workload): number {
+  const { name = '' } = view.service.metadata;
+  if (workload.name === name) return 10;
+  const evidence = [
+    similarName(name, [workload.name]) !== undefined,
+    resemblesLabels(view.service.spec?.selector ?? {}, workload),
+    declaresTargetPort(workload, view),
+  ];
+  return evidence.filter(Boolean).length;
+}
+
+/** Guesses the workload that a Service was meant for, from its name, its selector's values and its ports. */
+function intendedWorkload(view: ServiceView, { workloads, services }: Neighbors): Workload | undefined {
+  const [best, second] = workloads
+    .filter((workload) => Object.keys(workload.labels).length > 0)
+    .filter((workload) => workload.name === view.service.metadata.name || servicesFor(workload, services).length === 0)
+    .map((workload) => ({ workload, score: intentScore(view, workload) }))
+    .filter(({ score }) => score > 0)
+    .sort((a, b) => b.score - a.score);
+  const isAmbiguous = best?.score === second?.score;
+  return isAmbiguous ? undefined : best?.workload;
 }
 
 /** Reports whether a Service with endpoints has the same selector, except for the value of one of several labels. */
