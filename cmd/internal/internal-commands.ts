@@ -6,6 +6,7 @@ const serve = async (options: Options): Promise<void> => (await import('./servic
 
 /** The subcommands of `coxswain internal`. They are not for users, and can change in any release. */
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
+  'browser-link': async () => (await import('./browser-link.ts')).serveBrowserLink(),
   'build-images': async (options) => (await import('./build-images.ts')).buildAllImages(options.optional('state-dir')),
   'check-components': async () => (await import('../cli/check-components.ts')).checkComponentsOfInput(),
   'checkpoint-agent': async ({ args: [, nodeName = '', criSocket] }) =>
