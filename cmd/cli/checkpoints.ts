@@ -1,5 +1,6 @@
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
+import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import { defaultCheckpoint } from '../../pkg/cluster/checkpoint/contracts.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
@@ -33,6 +34,17 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
 export async function rollback(line: CommandLine, session: Session): Promise<void> {
   const name = line.text('to') ?? defaultCheckpoint;
   const selected = selectCluster(line, session, line.args[0], { losesData: true });
-  await selected.cluster.rollback(name);
+  const mayReset = line.boolean('or-reset') === true;
+  // A test's fixture reads the standard output. It has taken no checkpoint if its installation has failed.
+  if (mayReset) session.printsToStandardError = true;
+  try {
+    await selected.cluster.rollback(name);
+  } catch (err) {
+    const isUnusable = err instanceof ClusterError && err.code === 'bad-file';
+    if (!mayReset || !isUnusable) throw err;
+    await selected.clusters.reset(selected.stateDirectory, { force: true, driver: selected.driver });
+    session.write('reset\n');
+    return;
+  }
   session.print(`Rolled ${clusterTitle(selected)} back to the checkpoint "${name}".`);
 }

@@ -182,7 +182,11 @@ export const commands = {
     details:
       'Your pods start again from the saved volumes, and the nodes keep running. Run the command again to finish an interrupted rollback.',
     ...byName,
-    flags: [...selection, { name: 'to', value: 'CHECKPOINT', description: 'Select the checkpoint. Default: default.' }],
+    flags: [
+      ...selection,
+      { name: 'to', value: 'CHECKPOINT', description: 'Select the checkpoint. Default: default.' },
+      { name: 'or-reset', description: 'Without a usable checkpoint, reset the cluster and print "reset".' },
+    ],
   },
   upgrade: {
     group: clusters,

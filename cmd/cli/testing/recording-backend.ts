@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { advice, coxswain } from '../../../pkg/base/advice.ts';
+import { unknownCheckpointError } from '../../../pkg/cluster/checkpoint/objects/checkpoint-storage.ts';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/drivers/backend.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
@@ -175,7 +176,10 @@ export class RecordingBackends {
         await note('delete', { driver: spec.driver, ...options });
         this.#nodes.delete(stateDirectory);
       },
-      checkpoint: (action, name) => note('checkpoint', { action, name }),
+      checkpoint: async (action, name) => {
+        if (this.#fails('checkpoint-file')) throw unknownCheckpointError(name, []);
+        await note('checkpoint', { action, name });
+      },
       save: async (file) => {
         await note('save', file);
         const manifest = { nodes: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };
