@@ -8,6 +8,7 @@ import {
 } from '../../pkg/base/testing/simulated-host/transcripts.ts';
 import type { BackendContext } from '../../pkg/cluster/drivers/backend.ts';
 import type { ForwardedPort } from '../../pkg/cluster-model/contracts/node.ts';
+import { SecretValues } from '../../pkg/history/secret-values.ts';
 import type { ImageBuild } from '../../pkg/rootfs/build-images.ts';
 import type { CommandRow } from './command-line.ts';
 import { installationMasks, installCoxswain } from './testing/installed-command.ts';
@@ -41,6 +42,7 @@ replaceExports('cluster/drivers/docker/image-recipe', {
   buildNodeImage: (build: ImageBuild, use: (archive: string) => Promise<void>) => use(describeBuild(build)),
 });
 replaceExports('recording/record-on-failure', {
+  readClusterSecrets: async () => (apiError === undefined ? new SecretValues() : undefined),
   recordCluster: async (_: unknown, file: string) =>
     apiError === undefined ? host.record(`recordCluster ${file}`) : Promise.reject(apiError),
 });

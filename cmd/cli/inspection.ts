@@ -7,14 +7,16 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { builtInCommand, builtInKubectl } from '../../pkg/host/built-in-kubectl.ts';
+import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
 import { provideConnectionFile } from '../../pkg/host/connection.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
+import { logSources } from '../../pkg/cluster/operations/log-sources.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import type { ClusterNode } from '../../pkg/cluster-model/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
 import type { CommandLine } from './command-line.ts';
+import { openBrowser } from './open-browser.ts';
 import { selectCluster, givenCluster, namesCluster } from './select-cluster.ts';
 import { type Action, type Session, shortPath } from './session.ts';
 import { kindNameOf } from '../../pkg/cluster-model/contracts/topology.ts';
@@ -103,14 +105,12 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
   const isName = second !== undefined || (first !== undefined && namesCluster(session.clusters(), first));
   const [name, target] = isName ? [first, second] : [undefined, first];
   const { cluster, host } = selectCluster(line, session, name);
-  const { stateDirectory } = cluster;
   const { nodes } = await cluster.status();
   if (!nodes.some(({ isUp }) => isUp))
     throw new ClusterError('not-up', 'no node is running', advice`run ${coxswain('start')}`);
   const directory = path.resolve(target ?? mkdtempSync(path.join(tmpdir(), 'coxswain-logs-')));
-  const problems = await host.progress.phase('logs exported', () =>
-    exportLogs({ stateDirectory, nodes, kubectl: builtInKubectl({ ...host, stateDirectory }) }, directory),
-  );
+  const sources = await logSources(cluster.stateDirectory, nodes, host.bundle);
+  const problems = await host.progress.phase('logs exported', () => exportLogs(sources, directory));
   for (const problem of problems) session.warn(problem);
   session.print(`Exported logs to ${directory}`);
 }
@@ -123,17 +123,10 @@ export function setLink(isUp: boolean): Action {
   };
 }
 
-function openBrowser(url: string, session: Session): void {
-  const opener = process.platform === 'darwin' ? 'open' : process.platform === 'win32' ? 'explorer.exe' : 'xdg-open';
-  spawn(opener, [url], { detached: true, stdio: 'ignore' })
-    .on('error', () => session.warn(`cannot run ${opener}; open the URL manually`))
-    .unref();
-}
-
 export async function dashboard(line: CommandLine, session: Session): Promise<void> {
-  const show = (url: string): void => {
+  const show = async (url: string): Promise<void> => {
     session.write(`${url}\n`);
-    if (line.boolean('open') === true) openBrowser(url, session);
+    if (line.boolean('open') === true) await openBrowser(url, session);
   };
   const [argument] = line.args;
   const flags = ['kubeconfig', 'context', 'port'].flatMap(
@@ -158,7 +151,7 @@ export async function dashboard(line: CommandLine, session: Session): Promise<vo
   }
   const [program, ...args] = builtInCommand(host.bundle, ['dashboard-server', ...flags]);
   const server = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  createInterface({ input: server.stdout }).once('line', show);
+  createInterface({ input: server.stdout }).once('line', (url) => void show(url));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => server.kill(signal));
   const [code] = (await once(server, 'close')) as [number | null];
   process.exitCode = code ?? 1;

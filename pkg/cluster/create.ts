@@ -8,7 +8,6 @@ import { profiles, type Profile } from '../cluster-model/settings/profiles.ts';
 import { hasRecord } from '../cluster-model/state/cluster-record.ts';
 import type { ClusterOwner } from '../cluster-model/state/formats.ts';
 import { cacheOf } from '../cluster-model/state/layout.ts';
-import { keepingOutOfGit } from '../host/git-ignore.ts';
 import { withMountedDirectories } from '../host/host-paths.ts';
 import { removeEmpty } from '../host/removal.ts';
 import { checkComponentsInChild } from './check-components.ts';
@@ -168,7 +167,7 @@ export async function createCluster(
     withMountedDirectories(request, stateDirectory, () => local.locked(() => startNodes(creation, spec, owner)));
 
   if (request.temporary === true) return { ...(await asTemporary(clusters, stateDirectory, spec, start)), choice };
-  if (name === undefined) return { ...(await keepingOutOfGit(stateDirectory, start)), choice };
+  if (name === undefined) return { ...(await start()), choice };
   return { ...(await start().finally(() => removeEmpty(stateDirectory))), choice };
 }
 

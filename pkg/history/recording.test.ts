@@ -2,6 +2,7 @@ import type { ApiObject } from '../client/resource.ts';
 import type { ObjectId } from './change.ts';
 import { History } from './history.ts';
 import { readRecording, recordingText } from './recording.ts';
+import { SecretValues, type KnownSecrets } from './secret-values.ts';
 import { Steps } from './steps.ts';
 
 const second = Date.parse('2026-12-24T12:01:03Z');
@@ -40,6 +41,68 @@ test('a recording shows that a variable changed, but none of its values', () => 
   const opened = new History();
   readRecording(text, opened, new Steps());
   expect(opened.changes[0]).toMatchObject({ before: withPassword(1, '***1'), after: withPassword(2, '***2') });
+});
+
+describe('the text that programs have written', () => {
+  const exited = (message: string, reason = 'Error') => ({
+    status: { containerStatuses: [{ state: { terminated: { exitCode: 1, reason, message } } }] },
+  });
+
+  function known(sinceRevision: number, ...secrets: readonly string[]): KnownSecrets {
+    const values = new SecretValues();
+    for (const secret of secrets) values.add(secret);
+    return { values, sinceRevision };
+  }
+
+  /** Returns an object that was created at revision 5, as a recording has it. */
+  function recorded(fields: object, secrets?: KnownSecrets, name = 'a'): ApiObject | undefined {
+    const history = new History();
+    history.add({ revision: 5, at: second, id: `pods/default/${name}`, after: pod(name, 5, fields) });
+    const opened = new History();
+    readRecording(recordingText(history, new Steps(), title, secrets), opened, new Steps());
+    return opened.changes[0]?.after;
+  }
+
+  test.each([
+    ['a termination message', exited],
+    ["a probe's output", (text: string) => ({ reason: 'Unhealthy', message: `Liveness probe failed: ${text}` })],
+    ["an operator's event", (message: string) => ({ reason: 'Failed', message })],
+    ['an annotation', (note: string) => ({ template: { metadata: { annotations: { note } } } })],
+    ['JSON in an annotation', (text: string) => ({ template: { annotations: { state: JSON.stringify({ text }) } } })],
+    ['an argument', (text: string) => ({ spec: { containers: [{ args: [text] }] } })],
+  ])("%s loses only a Secret's value", (_, fieldsWith) => {
+    expect(recorded(fieldsWith('no login with hunter2'), known(1, 'hunter2'))).toMatchObject(
+      fieldsWith('no login with ***1'),
+    );
+  });
+
+  test('a termination message loses the values of variables', () => {
+    const fields = {
+      ...exited('cannot use hunter2'),
+      spec: { containers: [{ env: [{ name: 'A', value: 'hunter2' }] }] },
+    };
+    expect(recorded(fields, known(1))).toMatchObject(exited('cannot use ***1'));
+  });
+
+  test.each([
+    ['are unknown', undefined],
+    ['are known only from a later revision', known(9)],
+  ])('all output is hidden if the Secrets %s', (_, secrets) => {
+    expect(recorded(exited('got hunter2'), secrets)).toMatchObject(exited('***1'));
+    const probed = (output: string) => ({ message: `Readiness probe failed: ${output}` });
+    expect(recorded(probed('got hunter2'), secrets)).toMatchObject(probed('***1'));
+    for (const fields of [probed('HTTP probe failed with statuscode: 404'), exited('exec: not found', 'StartError')]) {
+      expect(recorded(fields, secrets)).toMatchObject(fields);
+    }
+  });
+
+  test('a label loses a distinctive value, but names, images and selectors stay', () => {
+    const secrets = known(1, 'postgres', 'shop-database', 'd41d8cd98f00b204');
+    const fields = (token: string) => ({ spec: { image: 'postgres:17', selector: { app: 'shop-database', token } } });
+    expect(recorded(fields('d41d8cd98f00b204'), secrets, 'shop-database-0')).toEqual(
+      pod('shop-database-0', 5, fields('***1')),
+    );
+  });
 });
 
 test('a recording round-trips the history', () => {

@@ -1,9 +1,11 @@
 import { CodedError } from '../base/errors.ts';
+import { isJsonObject } from '../base/json.ts';
 import type { Step } from '../base/tracing/step.ts';
 import type { ApiObject } from '../client/resource.ts';
 import { partsOf, type ObjectId } from './change.ts';
 import type { History } from './history.ts';
 import { diffJson, applyJsonDiff, type JsonDiff } from './json-diff.ts';
+import type { KnownSecrets } from './secret-values.ts';
 import type { Steps } from './steps.ts';
 import { ValueMask } from './value-mask.ts';
 
@@ -58,9 +60,28 @@ interface RecordingFile extends RecordingTitle {
 /** Secrets are not watched. This check keeps them out of shared files even if that changes. */
 const isSecret = (id: ObjectId): boolean => partsOf(id).resource === 'secrets';
 
-/** Serializes a history as the text of a recording. People share these, so it hides what can be a credential. */
-export function recordingText(history: History, steps: Steps, about: RecordingTitle): string {
-  const mask = new ValueMask();
+function createMask(history: History, secrets: KnownSecrets | undefined): ValueMask {
+  const versions = [...history.stateAfter(0), ...history.changes.map(({ id, after }) => [id, after] as const)];
+  const firstRevision = history.changes[0]?.revision ?? Infinity;
+  const mask = new ValueMask({
+    secrets: secrets?.values,
+    // A Secret that was deleted or changed before that revision has left no trace.
+    keepsOutput: secrets !== undefined && secrets.sinceRevision <= firstRevision,
+    names: new Set(versions.map(([id]) => id)),
+  });
+  // The variables and arguments must be known before the output that may repeat them.
+  for (const [, object] of versions) {
+    if (object !== undefined && 'spec' in object && isJsonObject(object.spec)) mask.apply(object.spec);
+  }
+  return mask;
+}
+
+/**
+ * Serializes a history as the text of a recording. People share these, so it hides what can be a credential. Without
+ * `secrets`, that includes all output of programs.
+ */
+export function recordingText(history: History, steps: Steps, about: RecordingTitle, secrets?: KnownSecrets): string {
+  const mask = createMask(history, secrets);
   const start = [...history.stateAfter(0)]
     .filter(([id]) => !isSecret(id))
     .map(([id, object]) => [id, mask.apply(object)] as const);

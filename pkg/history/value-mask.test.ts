@@ -39,6 +39,21 @@ test.each([
     ['postgres://app:hunter2@db:5432/shop', 'http://web:80/a@b'],
     ['postgres://app:***1@db:5432/shop', 'http://web:80/a@b'],
   ],
+  [['--db-pwd=hunter2'], ['--db-pwd=***1']],
+  [
+    ['mysql', '-uroot', '-phunter2', '-P3306'],
+    ['mysql', '-uroot', '-p***1', '-P3306'],
+  ],
+  [["mariadb-admin -p'hunter 2' ping"], ['mariadb-admin -p***1 ping']],
+  [
+    ['redis-cli', '-a', 'hunter2', 'ping'],
+    ['redis-cli', '-a', '***1', 'ping'],
+  ],
+  [['curl -u bob:hunter2 web'], ['curl -u ***1 web']],
+  [
+    ['find', '-a', 'x', '-print', '-u', 'root'],
+    ['find', '-a', 'x', '-print', '-u', 'root'],
+  ],
   [
     ['--no-password', '--quiet', 'secret "db" not found'],
     ['--no-password', '--quiet', 'secret "db" not found'],

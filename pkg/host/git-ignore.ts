@@ -1,29 +1,44 @@
-import { existsSync } from 'node:fs';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { ignoreErrno } from '../base/errors.ts';
-import { defaultStateDirectory, stateFiles } from '../cluster-model/state/layout.ts';
+import { attempt } from '../base/errors.ts';
+import { entryPattern, everything, ignoreInGit, stopIgnoringInGit } from '../base/files/git-ignore.ts';
+import {
+  defaultStateDirectory,
+  forwarderFiles,
+  isDeclared,
+  ownedDirectories,
+  stateFiles,
+  transientFiles,
+  type OwnedDirectory,
+} from '../cluster-model/state/layout.ts';
 
-const rules = '# Coxswain created this directory. It has private keys and large images.\n*\n';
+const filePatterns = [
+  ...[...Object.values(stateFiles), ...Object.values(transientFiles), ...Object.values(forwarderFiles)]
+    .filter((file) => file !== stateFiles.gitIgnore)
+    .map(({ name }) => entryPattern(name)),
+  // The locks, and what a command leaves if it is killed while it replaces a file or the cache.
+  '/.coxswain-lock-*',
+  '/.*.[0-9]*-[0-9]*-[0-9]*.tmp',
+  '/cache.new-[0-9]*',
+  '/cache.former-[0-9]*',
+];
 
-/** Keeps Git from adding a state directory. Call it only for a directory without files of the user. */
-export async function ignoreInGit(stateDirectory: string): Promise<void> {
-  const file = stateFiles.gitIgnore.pathIn(stateDirectory);
-  await writeFile(file, rules, { flag: 'wx' }).catch(ignoreErrno('EEXIST', 'ENOENT', 'ENOSPC', 'EACCES', 'EROFS'));
+const subdirectories: readonly OwnedDirectory[] = Object.values(ownedDirectories);
+const subdirectoryPattern = (subdirectory: OwnedDirectory): string => entryPattern(subdirectory.path.name);
+
+function belongsToUser(stateDirectory: string, { path: subdirectory, markers }: OwnedDirectory): boolean {
+  const entries = attempt(() => readdirSync(subdirectory.pathIn(stateDirectory))) ?? [];
+  return entries.length > 0 && !entries.some((entry) => isDeclared(markers, entry));
 }
 
-/** Starts a cluster in a user's project, and then hides its directory from Git unless the user has created it. */
-export async function keepingOutOfGit<T>(stateDirectory: string, start: () => Promise<T>): Promise<T> {
-  const isDedicated = !existsSync(stateDirectory) || path.basename(stateDirectory) === defaultStateDirectory;
-  try {
-    return await start();
-  } finally {
-    if (isDedicated) await ignoreInGit(stateDirectory);
-  }
+/** Keeps Git from adding a cluster's keys and images. Git still sees the user's files in the same directory. */
+export function ignoreStateInGit(stateDirectory: string): void {
+  if (path.basename(stateDirectory) === defaultStateDirectory) return ignoreInGit(stateDirectory, [everything]);
+  const ownSubdirectories = subdirectories.filter((subdirectory) => !belongsToUser(stateDirectory, subdirectory));
+  ignoreInGit(stateDirectory, [...filePatterns, ...ownSubdirectories.map(subdirectoryPattern)]);
 }
 
-/** Removes the file of `ignoreInGit`, but not one that the user has written. */
-export async function removeGitIgnore(stateDirectory: string): Promise<void> {
-  const file = stateFiles.gitIgnore.pathIn(stateDirectory);
-  if ((await readFile(file, 'utf8').catch(() => undefined)) === rules) await rm(file, { force: true });
+/** Removes the rules of `ignoreStateInGit`, but none that the user has written. */
+export function stopIgnoringStateInGit(stateDirectory: string): void {
+  stopIgnoringInGit(stateDirectory, [everything, ...filePatterns, ...subdirectories.map(subdirectoryPattern)]);
 }

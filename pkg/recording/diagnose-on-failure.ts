@@ -2,7 +2,8 @@ import { attempt } from '../base/errors.ts';
 import { withClusterErrors } from '../base/library-errors.ts';
 import { diagnoseCluster } from '../diagnosis/client/diagnose-cluster.ts';
 import { formatDiagnosis, type Diagnosis } from '../diagnosis/client/findings.ts';
-import { withTransport, type FailureOptions } from './record-on-failure.ts';
+import { redactDiagnosis } from '../diagnosis/client/redact-diagnosis.ts';
+import { readClusterSecrets, withTransport, type FailureOptions } from './record-on-failure.ts';
 import { runWithEvidence, testTitle, type Evidence } from './running-tests.ts';
 
 /** A cluster, control plane or started container, or any object with the content of a kubeconfig. */
@@ -35,7 +36,9 @@ function diagnosisEvidence(cluster: () => Target, options: DiagnoseOptions): Evi
   const currentKubeconfig = (): string | undefined => attempt(() => kubeconfigText(cluster()));
   const describe = async (): Promise<string> => {
     try {
-      return formatDiagnosis(await diagnose(cluster(), { graceMs: 0, ...options }));
+      const diagnosis = await diagnose(cluster(), { graceMs: 0, ...options });
+      const secrets = await readClusterSecrets(() => kubeconfigText(cluster()));
+      return formatDiagnosis(secrets === undefined ? diagnosis : redactDiagnosis(diagnosis, secrets));
     } catch (err) {
       return `Could not diagnose the cluster: ${String(err)}`;
     }

@@ -1,11 +1,11 @@
 import { SystemClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { ApiClient } from '../client/api-client.ts';
-import { namespaces } from '../client/resources.ts';
+import { namespaces, secrets } from '../client/resources.ts';
 import type { Transport } from '../client/transport.ts';
 import { startControlPlane } from '../embedded/control-plane.ts';
 import { History } from '../history/history.ts';
-import { latestRevision, readHistory } from './read-history.ts';
+import { latestRevision, readHistory, readSecrets } from './read-history.ts';
 
 /** Answers watches from before `floor` as an API server does whose cache has started at that revision. */
 function withCacheFrom(floor: number, transport: Transport): Transport {
@@ -26,17 +26,16 @@ function withCacheFrom(floor: number, transport: Transport): Transport {
 
 const namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} }) as const;
 
+function clientOf(transport: Transport): ApiClient {
+  const deps = { clock: new SystemClock(), logger: silentLogger };
+  return new ApiClient({ server: 'https://embedded', userAgent: 'test' }, transport, { token: () => undefined }, deps);
+}
+
 test('starts where the server can watch, if it can list older revisions', async () => {
   const controlPlane = await startControlPlane({ controllers: [], scheduler: false });
   try {
     const transport = controlPlane.transport('admin', 'system:masters');
-    const deps = { clock: new SystemClock(), logger: silentLogger };
-    const client = new ApiClient(
-      { server: 'https://embedded', userAgent: 'test' },
-      transport,
-      { token: () => undefined },
-      deps,
-    );
+    const client = clientOf(transport);
     await client.create(namespaces, namespace('before'));
     const floor = await latestRevision(transport, new AbortController().signal);
     await client.create(namespaces, namespace('after'));
@@ -44,6 +43,31 @@ test('starts where the server can watch, if it can list older revisions', async 
     const history = new History();
     await readHistory(withCacheFrom(floor, transport), history, undefined);
     expect(history.changes.map(({ after }) => after?.metadata.name)).toEqual(['after']);
+  } finally {
+    await controlPlane.stop();
+  }
+});
+
+test('knows the values of Secrets that were changed or deleted, and says if it may not read them', async () => {
+  const controlPlane = await startControlPlane({ controllers: [], scheduler: false });
+  try {
+    const transport = controlPlane.transport('admin', 'system:masters');
+    const client = clientOf(transport);
+    const secret = (name: string, password: string) =>
+      ({
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { namespace: 'default', name },
+        stringData: { password },
+      }) as const;
+    await client.create(secrets, secret('changed', 'first-1'));
+    await client.update(secrets, secret('changed', 'second-2'));
+    await client.create(secrets, secret('deleted', 'third-3'));
+    await client.delete(secrets, { namespace: 'default', name: 'deleted' });
+
+    const known = await readSecrets(transport);
+    expect(known?.values.redact('first-1 second-2 third-3 other')).toBe('[redacted] [redacted] [redacted] other');
+    expect(await readSecrets(controlPlane.transport('visitor'))).toBeUndefined();
   } finally {
     await controlPlane.stop();
   }

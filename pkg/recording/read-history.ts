@@ -1,10 +1,12 @@
 import { SystemClock, type Timer } from '../base/clock.ts';
 import { linkSignal } from '../base/signals.ts';
 import { collectionPath, type ApiObject, type Resource } from '../client/resource.ts';
+import { secrets } from '../client/resources.ts';
 import type { Transport } from '../client/transport.ts';
 import { decodeWatch } from '../client/watch-stream.ts';
 import { idOf, type ObjectId } from '../history/change.ts';
 import type { History, NewChange } from '../history/history.ts';
+import { SecretValues, type KnownSecrets, type SecretData } from '../history/secret-values.ts';
 import { getJson } from './get-json.ts';
 import { oldestRevision, oldestWatchable } from './oldest-revision.ts';
 import { watchedResources } from '../history/watched-resources.ts';
@@ -23,6 +25,9 @@ interface List {
   readonly metadata: { readonly resourceVersion: string };
   readonly items?: readonly ApiObject[];
 }
+
+/** These Secrets are large, and have only compressed copies of objects. */
+const helmReleaseType = 'helm.sh/release.v1';
 
 const clock = new SystemClock();
 
@@ -57,6 +62,8 @@ function pendingRevisions(resource: Resource, first: List, now: List): Map<Objec
 interface Part {
   readonly initial: readonly (readonly [ObjectId, ApiObject])[];
   readonly changes: readonly NewChange[];
+  /** False if the watch has ended before it caught up. */
+  readonly isComplete: boolean;
   /** Set if changes are missing, because the server can watch only from this later revision. */
   readonly laterStart?: number;
 }
@@ -93,25 +100,36 @@ async function follow(transport: Transport, resource: Resource, since: number, s
     const laterStart = oldestWatchable(err);
     if (laterStart === undefined && !end.signal.aborted) throw err;
     // A resource that has not changed must not shorten the history of the others.
-    if (laterStart !== undefined && missing.size > 0) return { initial, changes, laterStart };
+    if (laterStart !== undefined && missing.size > 0) return { initial, changes, isComplete: false, laterStart };
   } finally {
     quiet?.cancel();
     end.unlink();
   }
-  return { initial, changes };
+  return { initial, changes, isComplete: missing.size === 0 };
 }
 
-async function followAll(transport: Transport, since: number, signal: AbortSignal): Promise<readonly Part[]> {
-  const parts = await Promise.all(watchedResources.map((resource) => follow(transport, resource, since, signal)));
+/** The history of several resources, from one revision. */
+interface Parts {
+  readonly parts: readonly Part[];
+  readonly since: number;
+}
+
+async function followAll(
+  transport: Transport,
+  resources: readonly Resource[],
+  since: number,
+  signal: AbortSignal,
+): Promise<Parts> {
+  const parts = await Promise.all(resources.map((resource) => follow(transport, resource, since, signal)));
   const start = Math.max(...parts.map(({ laterStart = since }) => laterStart));
-  return start > since ? followAll(transport, start, signal) : parts;
+  return start > since ? followAll(transport, resources, start, signal) : { parts, since };
 }
 
-/**
- * Fills an empty history with the changes since a revision, or since the oldest one that is not compacted. API servers
- * keep all changes for a few minutes, so no earlier watch is needed.
- */
-export async function readHistory(transport: Transport, history: History, since: number | undefined): Promise<void> {
+async function readParts(
+  transport: Transport,
+  resources: readonly Resource[],
+  since: number | undefined,
+): Promise<Parts> {
   const stop = linkSignal();
   const timer = clock.after(deadlineMs, () => stop.abort(new Error("timed out reading the cluster's history")));
   try {
@@ -119,12 +137,36 @@ export async function readHistory(transport: Transport, history: History, since:
     const probe = `/api/v1/namespaces?limit=1&resourceVersion=${since}&resourceVersionMatch=Exact`;
     const isKnown = since !== undefined && (await getJson(transport, probe, signal)).status === 200;
     const from = isKnown ? since : await oldestRevision(transport, await latestRevision(transport, signal), signal);
-    const parts = await followAll(transport, from, signal);
-    history.addInitial(parts.flatMap(({ initial }) => initial));
-    const changes = parts.flatMap((part) => part.changes).sort((a, b) => a.revision - b.revision);
-    for (const change of changes) history.add(change);
+    return await followAll(transport, resources, from, signal);
   } finally {
     timer.cancel();
   }
+}
+
+/**
+ * Fills an empty history with the changes since a revision, or since the oldest one that is not compacted. API servers
+ * keep all changes for a few minutes, so no earlier watch is needed.
+ */
+export async function readHistory(transport: Transport, history: History, since: number | undefined): Promise<void> {
+  const { parts } = await readParts(transport, watchedResources, since);
+  history.addInitial(parts.flatMap(({ initial }) => initial));
+  const changes = parts.flatMap((part) => part.changes).sort((a, b) => a.revision - b.revision);
+  for (const change of changes) history.add(change);
   history.estimateTimes();
+}
+
+/**
+ * Reads the values of all Secrets, in order to hide them. A test may have changed or deleted a Secret after a program
+ * has printed it, so this includes all versions that are not compacted. Returns undefined if they cannot be read.
+ */
+export async function readSecrets(transport: Transport): Promise<KnownSecrets | undefined> {
+  const history = await readParts(transport, [secrets], undefined).catch(() => undefined);
+  const [part] = history?.parts ?? [];
+  if (history === undefined || part === undefined || !part.isComplete) return undefined;
+  const values = new SecretValues();
+  const versions = [...part.initial.map(([, secret]) => secret), ...part.changes.flatMap(({ after }) => after ?? [])];
+  for (const secret of versions as readonly SecretData[]) {
+    if (secret.type !== helmReleaseType) values.addSecret(secret);
+  }
+  return { values, sinceRevision: history.since };
 }

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SystemClock } from '../base/clock.ts';
 import { errorCode } from '../base/errors.ts';
+import { entryPattern, ignoreInGit } from '../base/files/git-ignore.ts';
 import { replaceFile } from '../base/files/replace-file.ts';
 import { shellQuote } from '../base/shell/quote.ts';
 import { untilAborted } from '../base/signals.ts';
@@ -11,9 +12,10 @@ import { parseKubeconfig } from '../client/kubeconfig.ts';
 import type { Transport } from '../client/transport.ts';
 import { History } from '../history/history.ts';
 import { recordingText } from '../history/recording.ts';
+import type { KnownSecrets, SecretValues } from '../history/secret-values.ts';
 import { Steps } from '../history/steps.ts';
 import { compressRecording } from './compression.ts';
-import { latestRevision, readHistory } from './read-history.ts';
+import { latestRevision, readHistory, readSecrets } from './read-history.ts';
 import {
   runWithEvidence,
   sharedClusters,
@@ -48,10 +50,24 @@ export async function withTransport<T>(
 
 async function readRecordingText(cluster: Recordable, options: RecordOptions, signal?: AbortSignal): Promise<string> {
   const history = new History();
-  await withTransport(cluster, (transport) => untilAborted(readHistory(transport, history, options.since), signal));
+  const read = async (transport: Transport): Promise<KnownSecrets | undefined> => {
+    await readHistory(transport, history, options.since);
+    // In this order, every Secret whose value is in the history has already been created.
+    return readSecrets(transport);
+  };
+  const secrets = await withTransport(cluster, (transport) => untilAborted(read(transport), signal));
   // Use the cluster's clock, which may be virtual.
   const savedAt = (history.changes.at(-1)?.at ?? Date.now()) + 1000;
-  return recordingText(history, new Steps(), { title: options.title ?? '', savedAt });
+  return recordingText(history, new Steps(), { title: options.title ?? '', savedAt }, secrets);
+}
+
+/** Returns the values to hide in a cluster's logs, or undefined if it has no kubeconfig or does not respond. */
+export async function readClusterSecrets(kubeconfig: () => string): Promise<SecretValues | undefined> {
+  try {
+    return (await withTransport({ kubeconfig: kubeconfig() }, readSecrets))?.values;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Writes the recent changes of a cluster to a file. Open it with `coxswain dashboard FILE`. */
@@ -84,6 +100,7 @@ async function addRecording(folder: string, title: string, firstIndex: number, t
     const file = path.join(folder, `${fileNameOfTest(title, index)}.json.gz`);
     try {
       await writeFile(file, recording, { flag: 'wx', mode: 0o600 });
+      ignoreInGit(folder, [entryPattern(path.basename(file))]);
       return file;
     } catch (err) {
       if (errorCode(err) !== 'EEXIST') throw err;

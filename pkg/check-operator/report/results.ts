@@ -1,5 +1,6 @@
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { entryPattern, ignoreInGit } from '../../base/files/git-ignore.ts';
 import type { Problem } from '../reference-problems.ts';
 import { explainExit } from '../run/operator-log.ts';
 import type { RunResult } from '../run/run.ts';
@@ -148,6 +149,10 @@ export class Results {
     this.#files.set(stem, run.activity);
     const [recording, log] = [`${stem}.json.gz`, `${stem}.log`];
     mkdirSync(recordings, { recursive: true });
+    ignoreInGit(
+      recordings,
+      [recording, log].map((file) => entryPattern(path.basename(file))),
+    );
     if (run.recording === undefined) {
       rmSync(recording, { force: true });
       this.warnings.add(`${recording} could not be recorded; the replay command records it again`);

@@ -50,7 +50,7 @@ export const stateFiles = {
   kubeconfig: new StoredFile('kubeconfig', textFormat, { isPrivate: true }),
   /** The kubeconfig with which Coxswain connects. It is removed with the record. */
   connection: new StoredFile('coxswain-connection.yaml', formats.connectionFormat, { isPrivate: true }),
-  /** Only the libraries and a fork into a directory write it. It is removed with the images. */
+  /** It can also have the user's rules. Coxswain's are removed with the images. */
   gitIgnore: new StoredPath('.gitignore'),
   /** The port forwarder watches this file, so mappings change without a restart. It is removed with the record. */
   portMappings: new StoredFile('coxswain-ports.json', listFormat<PortMapping>('node')),

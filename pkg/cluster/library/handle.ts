@@ -20,11 +20,11 @@ import {
 import { hostNames } from '../../cluster-model/contracts/topology.ts';
 import type { LoopbackChange } from '../../cluster-model/settings/loopback-change.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';
-import { builtInKubectl } from '../../host/built-in-kubectl.ts';
 import { readConnection } from '../../host/connection.ts';
 import { LocalCluster } from '../cluster.ts';
 import type { RemovableCluster } from '../temporary/temporary-cluster.ts';
 import { exportLogs } from '../operations/export-logs.ts';
+import { logSources } from '../operations/log-sources.ts';
 import { publishedPorts, publishedUrl } from '../operations/published-ports.ts';
 import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
 
@@ -124,10 +124,8 @@ class ClusterOperations {
 
   exportLogs(directory: string): Promise<readonly string[]> {
     return this.#run(async (cluster) => {
-      const { stateDirectory } = cluster;
       const { nodes } = await cluster.status();
-      const kubectl = builtInKubectl({ bundle: this.#host.bundle, stateDirectory });
-      return exportLogs({ stateDirectory, nodes, kubectl }, path.resolve(directory));
+      return exportLogs(await logSources(cluster.stateDirectory, nodes, this.#host.bundle), path.resolve(directory));
     });
   }
 

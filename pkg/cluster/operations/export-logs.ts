@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs';
-import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { CommandResult, ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import { sandboxOf, sandboxLog, sandboxLogs } from '../../cluster-model/state/layout.ts';
+import type { SecretValues } from '../../history/secret-values.ts';
+import { openLogDirectory } from './log-directory.ts';
+import { redactLog } from './redact-log.ts';
 
 /** Longer logs are truncated at the start. Only one file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
@@ -20,13 +23,23 @@ const reports: Readonly<Record<string, readonly string[]>> = {
   'events.txt': ['get', 'events', '--all-namespaces'],
 };
 
-type LoggingNode = Pick<ClusterNode, 'name' | 'hostname' | 'isUp' | 'exec'>;
+/** These list only names and states. A Secret often has such a name, as the user or the host of a database. */
+const listings = /(^|[/\\])(pods|containers)\.txt$/;
+
+const hostDirectory = 'host';
+
+interface LoggingNode extends Pick<ClusterNode, 'name' | 'hostname' | 'isUp' | 'exec'> {
+  /** Reads a log that is not on the node's disk, and that is there even if the node is stopped. */
+  readonly output?: { readonly name: string; read(): Promise<string> };
+}
 
 export interface LogSources {
   /** Absent for a node that is a container. */
   readonly stateDirectory?: string;
   readonly nodes: readonly LoggingNode[];
   readonly kubectl: (args: readonly string[]) => Promise<CommandResult>;
+  /** The values to hide. Undefined if the API server has not provided them. */
+  readonly secrets: SecretValues | undefined;
 }
 
 /**
@@ -34,17 +47,18 @@ export interface LogSources {
  * cluster is often broken, so it collects what it can and returns the failures.
  */
 export async function exportLogs(
-  { stateDirectory, nodes, kubectl }: LogSources,
+  { stateDirectory, nodes, kubectl, secrets }: LogSources,
   directory: string,
 ): Promise<readonly string[]> {
-  const problems: string[] = [];
-  const save = async (name: string, { stdout, stderr }: CommandResult): Promise<void> => {
-    const file = path.join(directory, name);
-    await mkdir(path.dirname(file), { recursive: true });
-    // A link with this name is replaced, so that the file behind it stays.
-    await rm(file, { force: true });
-    await writeFile(file, stdout + stderr, { flag: 'wx' });
-  };
+  const write = await openLogDirectory(directory, [
+    hostDirectory,
+    ...nodes.map(hostnameOfNode),
+    ...Object.keys(reports),
+  ]);
+  const problems = secrets === undefined ? ['cannot read the Secrets, so the logs may contain their values'] : [];
+  const saveText = (name: string, text: string): Promise<void> =>
+    write(name, secrets === undefined || listings.test(name) ? [text] : redactLog(text, secrets));
+  const save = (name: string, { stdout, stderr }: CommandResult): Promise<void> => saveText(name, stdout + stderr);
   const ofNode = async (node: LoggingNode): Promise<void> => {
     if (!node.isUp) throw new Error('the node is stopped');
     const listed = await node.exec(listLogs);
@@ -57,14 +71,22 @@ export async function exportLogs(
       );
     await save(path.join(hostnameOfNode(node), 'containers.txt'), await node.exec(['crictl', 'ps', '--all']));
   };
-  await mkdir(directory, { recursive: true, mode: 0o700 });
   // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.
   const hostLogs =
     stateDirectory === undefined ? [] : sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name));
-  for (const file of hostLogs.flatMap((log) => [log, `${log}.1`]))
-    if (existsSync(file)) await cp(file, path.join(directory, 'host', path.basename(file)));
-  for (const node of nodes)
-    await ofNode(node).catch((err: unknown) => problems.push(`${hostnameOfNode(node)}: ${errorMessage(err)}`));
+  for (const file of hostLogs.flatMap((log) => [log, `${log}.1`])) {
+    if (existsSync(file)) await saveText(path.join(hostDirectory, path.basename(file)), await readFile(file, 'utf8'));
+  }
+  for (const node of nodes) {
+    const hostname = hostnameOfNode(node);
+    const note = (err: unknown): void => void problems.push(`${hostname}: ${errorMessage(err)}`);
+    await ofNode(node).catch(note);
+    const { output } = node;
+    await output
+      ?.read()
+      .then((text) => saveText(path.join(hostname, output.name), text))
+      .catch(note);
+  }
   for (const [name, args] of Object.entries(reports)) {
     const result = await kubectl([...args, '--request-timeout=10s']);
     await save(name, result);

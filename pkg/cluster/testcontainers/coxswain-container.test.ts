@@ -28,7 +28,7 @@ const replacedModules = {
   '../drivers/docker/container-files.ts': { fileOfArchive: () => Readable.from(['server: https://inside']) },
   '../drivers/docker/engine.ts': { ...engine, engineFacts: () => ({ product: 'Docker', version: '20.10' }) },
   '../drivers/docker/node-files.ts': { nodeSetup },
-  '../drivers/docker/node-image.ts': { ensureNodeImage: () => 'localhost/coxswain:built' },
+  '../drivers/docker/node-image.ts': { ensureNodeImage: async () => 'localhost/coxswain:built' },
   '../modes/quick/control-client.ts': { ControlClient: jest.fn(() => control) },
 };
 for (const [name, exports] of Object.entries(replacedModules)) jest.doMock(name, () => exports);

@@ -31,10 +31,15 @@ import {
   type SnapshotOptions,
   type WorkloadCluster,
 } from '../../cluster-model/contracts/workload-cluster.ts';
-import { ignoreInGit } from '../../host/git-ignore.ts';
+import { ignoreStateInGit } from '../../host/git-ignore.ts';
 import { ownInstallation } from '../../host/package-directory.ts';
 import { defaultStateDirectory } from '../../cluster-model/state/layout.ts';
-import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
+import {
+  noteCluster,
+  readClusterSecrets,
+  recordCluster,
+  type RecordOptions,
+} from '../../recording/record-on-failure.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';
 import { ControlClient } from '../modes/quick/control-client.ts';
 import { lastFlagValue } from './container-flags.ts';
@@ -132,8 +137,7 @@ export class CoxswainContainer extends GenericContainer {
         progress: new Progress((line) => log.info(formatAdvice(line).trim())),
         // This honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
         baseImage: ImageName.fromString(officialImage).string,
-      });
-      await ignoreInGit(defaultStateDirectory);
+      }).finally(() => ignoreStateInGit(defaultStateDirectory));
       // The engine has the image now, so neither that prefix nor a pull policy may lead to a registry.
       Object.assign(this.imageName, { string: image });
       this.createOpts.Image = image;
@@ -312,7 +316,8 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
 
   /** Writes the logs of the node and of all containers to a directory. Resolves with one line for each missing item. */
   async exportLogs(directory: string): Promise<readonly string[]> {
-    return exportContainerLogs((await connectEngine()).getContainer(this.getId()), directory);
+    const container = (await connectEngine()).getContainer(this.getId());
+    return exportContainerLogs(container, await readClusterSecrets(() => this.kubeConfig), directory);
   }
 
   /**

@@ -5,6 +5,7 @@ import type { ApiObject, Resource } from '../../client/resource.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { partsOf, resourceName } from '../../history/change.ts';
+import { SecretValues } from '../../history/secret-values.ts';
 import { loggedErrors } from '../causes/symptoms.ts';
 import { announcementsIn, type Announcement } from '../model/announcements.ts';
 import {
@@ -23,23 +24,10 @@ import { inBatches, type ClusterReader, type ClusterSnapshot } from './read-clus
 const requestsMax = 1000;
 const dataBytesMax = 64 * 2 ** 20;
 
-/** Shorter values, such as `1` or `no`, would hide unrelated text. */
-const redactedCharsMin = 4;
-
 interface DataObject extends ApiObject {
   readonly type?: string;
   readonly data?: Readonly<Record<string, string>>;
   readonly binaryData?: Readonly<Record<string, string>>;
-}
-
-/** Returns the forms in which a log may contain a Secret's value. */
-function formsOf(value: string): readonly string[] {
-  const lines = value.split('\n').map((line) => line.trim());
-  const assigned = lines.map((line) => /(?:pass|secret|token|key)\w*"? ?[=:] ?["']?([^\s"']+)/i.exec(line)?.[1] ?? '');
-  const password = /:\/\/[^\s:/]*:([^\s@]+)@/.exec(value)?.[1] ?? '';
-  return [...lines, ...assigned, password, Buffer.from(value).toString('base64')].filter(
-    ({ length }) => length >= redactedCharsMin,
-  );
 }
 
 const logKey = (namespace: string, pod: string, container: string, previous: boolean): string =>
@@ -63,7 +51,7 @@ export class RelatedReader implements Related {
   readonly #scope: string | undefined;
   readonly #answers = new Map<string, unknown>();
   readonly #queue = new Map<string, () => Promise<unknown>>();
-  readonly #secretValues = new Map<string, Set<string>>();
+  readonly #secretValues = new Map<string, SecretValues>();
   /** The logs with errors that `hasErrors` has fetched. They are not redacted yet. */
   readonly #logsWithErrors = new Map<string, readonly string[]>();
   #dataBytes = 0;
@@ -154,18 +142,7 @@ export class RelatedReader implements Related {
   }
 
   redact(namespace: string, text: string): string {
-    const values = [...(this.#secretValues.get(namespace) ?? [])].filter((value) => text.includes(value));
-    return values
-      .sort((a, b) => b.length - a.length)
-      .reduce(
-        // A value such as `postgres` is also part of ordinary words.
-        (rest, value) =>
-          rest.replaceAll(
-            /^[a-z]{1,12}$/.test(value) ? new RegExp(`(?<![a-z])${value}(?![a-z])`, 'g') : value,
-            '[redacted]',
-          ),
-        text,
-      );
+    return this.#secretValues.get(namespace)?.redact(text) ?? text;
   }
 
   #isListed(resource: Resource, namespace: string | undefined): boolean {
@@ -190,13 +167,15 @@ export class RelatedReader implements Related {
   }
 
   #dataOf({ data, binaryData, type, metadata }: DataObject, isSecret: boolean, namespace: string): Data {
+    if (isSecret) {
+      const values = this.#secretValues.get(namespace) ?? new SecretValues();
+      this.#secretValues.set(namespace, values);
+      values.addSecret({ type, data });
+    }
     const entries = Object.entries(data ?? {}).map(([key, stored]) => {
       this.#dataBytes += stored.length;
       if (!isSecret) return [key, entryOf(stored)] as const;
       const value = Buffer.from(stored, 'base64').toString();
-      const known = this.#secretValues.get(namespace) ?? new Set();
-      this.#secretValues.set(namespace, known);
-      for (const form of formsOf(value)) known.add(form);
       return [key, { ...entryOf(value), text: undefined }] as const;
     });
     const binary = Object.keys(binaryData ?? {}).map((key) => [key, { text: undefined, flaw: undefined }] as const);

@@ -60,6 +60,7 @@ test('a failed test writes a recording from its start, and the error says how to
 
   const { history, title } = await open(path.basename(file));
   expect(title).toBe('shop: a pod / gets a node');
+  expect(readFileSync(path.join(folder, '.gitignore'), 'utf8')).toContain('\n/shop-a-pod-gets-a-node.json.gz\n');
   const pods = history.changes.filter(({ id }) => id.startsWith('pods/'));
   expect(new Set(pods.map(({ id }) => id))).toEqual(new Set(['pods/default/web']));
   expect([pods[0]?.verb, pods.at(-1)?.verb]).toEqual(['create', 'delete']);

@@ -1,5 +1,6 @@
 import { recordingText } from '../../../history/recording.ts';
 import { compressRecording } from '../../../recording/compression.ts';
+import { readSecrets } from '../../../recording/read-history.ts';
 import type { Store } from '../store.ts';
 
 /** Returns a name such as `cluster-2026-12-24-120103.json.gz`. */
@@ -19,7 +20,9 @@ export async function saveRecording(store: Store): Promise<void> {
     namespace,
   };
   const title = store.source.recording?.title ?? '';
-  const bytes = await compressRecording(recordingText(store.history, store.steps, { title, savedAt, coverage }));
+  const { history, steps, source } = store;
+  const secrets = source.transport && (await readSecrets(source.transport));
+  const bytes = await compressRecording(recordingText(history, steps, { title, savedAt, coverage }, secrets));
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([bytes as Uint8Array<ArrayBuffer>], { type: 'application/gzip' }));
   link.download = fileName(savedAt);

@@ -72,6 +72,7 @@ export function expectContractHolds(
     ]);
     expect(timeoutReports).toContainEqual(expect.stringMatching(`^(.*\\n){0,3}.*stuck-${name}`));
     expect(readdirSync(path.join(project, name, 'recordings'))).toEqual([
+      '.gitignore',
       expect.stringContaining('fails-on-purpose'),
       expect.stringContaining('times-out-on-purpose'),
     ]);
