@@ -67,7 +67,10 @@ test('knows the values of Secrets that were changed or deleted, and says if it m
 
     const known = await readSecrets(transport);
     expect(known?.values.redact('first-1 second-2 third-3 other')).toBe('[redacted] [redacted] [redacted] other');
-    expect(await readSecrets(controlPlane.transport('visitor'))).toBeUndefined();
+    const visitor = controlPlane.transport('visitor');
+    const send = jest.spyOn(visitor, 'send');
+    expect(await readSecrets(visitor)).toBeUndefined();
+    expect(send.mock.calls.length).toBeLessThanOrEqual(2);
   } finally {
     await controlPlane.stop();
   }

@@ -1,7 +1,7 @@
 import { SystemClock, type Timer } from '../base/clock.ts';
 import { linkSignal } from '../base/signals.ts';
 import { collectionPath, type ApiObject, type Resource } from '../client/resource.ts';
-import { secrets } from '../client/resources.ts';
+import { namespaces, secrets } from '../client/resources.ts';
 import type { Transport } from '../client/transport.ts';
 import { decodeWatch } from '../client/watch-stream.ts';
 import { idOf, type ObjectId } from '../history/change.ts';
@@ -31,11 +31,6 @@ const helmReleaseType = 'helm.sh/release.v1';
 
 const clock = new SystemClock();
 
-export async function latestRevision(transport: Transport, signal: AbortSignal): Promise<number> {
-  const { body } = await getJson<List>(transport, '/api/v1/namespaces?limit=1', signal);
-  return Number(body.metadata.resourceVersion);
-}
-
 async function list(transport: Transport, resource: Resource, query: string, signal: AbortSignal): Promise<List> {
   const { status, body } = await getJson<List & { readonly message?: string }>(
     transport,
@@ -44,6 +39,11 @@ async function list(transport: Transport, resource: Resource, query: string, sig
   );
   if (status !== 200) throw new Error(`${collectionPath(resource)}: ${status} ${body.message ?? ''}`);
   return body;
+}
+
+export async function latestRevision(transport: Transport, signal: AbortSignal): Promise<number> {
+  const { metadata } = await list(transport, namespaces, '?limit=1', signal);
+  return Number(metadata.resourceVersion);
 }
 
 /** Returns the revision of each object that a watch from `first` must deliver to catch up with `now`. */
