@@ -13,6 +13,7 @@ import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts'
 import { ClusterState } from '../../pkg/addons/ingress/cluster/cluster-state.ts';
 import { GatewayApi, withoutGateways } from '../../pkg/addons/ingress/gateway/gateway-api.ts';
 import { installGatewayApi, reinstallGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
+import { checkWithHaproxy } from '../../pkg/addons/ingress/haproxy/check-config.ts';
 import { callRuntimeApi } from '../../pkg/addons/ingress/haproxy/runtime-api.ts';
 import { Proxy } from '../../pkg/addons/ingress/haproxy/proxy.ts';
 import { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
@@ -110,7 +111,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         accessLog: options.bool('access-log'),
         healthPort: options.int('proxy-healthz-port'),
       },
-      { ...deps, runtimeApi: callRuntimeApi },
+      { ...deps, runtimeApi: callRuntimeApi, checkConfig: checkWithHaproxy },
     );
     const controller = new IngressController(
       {

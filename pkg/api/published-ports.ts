@@ -1,8 +1,11 @@
 /**
- * Tells the ingress controller where the host publishes the ports of its Service, as in `80=8080,443=8443`. Redirects
- * to HTTPS need that.
+ * Tells the ingress controller where the host publishes the ports of its Services, as in `80=8080,443=8443`. Redirects
+ * need that.
  */
 export const hostPortsAnnotation = 'coxswain.io/host-ports';
+
+/** Marks the Services that the ingress controller creates for Gateways. */
+export const gatewayNamespaceLabel = 'coxswain.io/gateway-namespace';
 
 /** Takes the host's ports by Service port. */
 export function formatHostPorts(ports: ReadonlyMap<number, number>): string {

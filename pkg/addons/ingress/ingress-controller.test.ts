@@ -56,7 +56,10 @@ test('batches changes into one reload, writes the status once, and does nothing 
       client,
       state,
       others: [],
-      proxy: new Proxy({ directory, ipv6: false, accessLog: false }, { ...deps, runtimeApi: running.runtimeApi }),
+      proxy: new Proxy(
+        { directory, ipv6: false, accessLog: false },
+        { ...deps, runtimeApi: running.runtimeApi, checkConfig: running.checkConfig },
+      ),
       events: new EventRecorder(client, { component: 'test' }, deps),
       makeCertificate: () => Promise.resolve({ pem: 'fallback', hosts: [] }),
     },
@@ -105,6 +108,7 @@ test('batches changes into one reload, writes the status once, and does nothing 
   expect(controller.isUpToDate).toBe(true);
   expect(running.commands[0]).toMatch(/^set server shop_web_80_\w+\/s2 addr 10\.0\.0\.2 port 80$/);
   expect(running.reloads).toBe(2);
+  expect(running.checks).toBe(1);
   stop.abort(new Error('done'));
   await done;
 });

@@ -5,18 +5,20 @@ import { onRollback } from '../../base/rollbacks.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import { tryAll, tryEach } from '../../client/try-each.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress } from '../../generated/types/networking-v1.ts';
+import { findClosures, type Closures } from './closures.ts';
 import type { ClusterState } from './cluster/cluster-state.ts';
 import { yieldDefaultClass } from './cluster/default-class.ts';
 import { writeIngresses } from './cluster/write-status.ts';
 import { backendsOf } from './haproxy/render.ts';
-import type { Proxy } from './haproxy/proxy.ts';
+import { modelVersion, type Proxy } from './haproxy/proxy.ts';
 import { headerConfigMapsOf } from './ingress/custom-headers.ts';
-import type { IngressProblem } from './ingress/plan-ingresses.ts';
+import { oldestFirst } from './ingress/ingress-access.ts';
 import type { Certificate, ProxyModel } from './model.ts';
 import { authSecretsOf, type IngressPorts } from './ingress/auth-annotations.ts';
-import { planIngressFrontend } from './plan.ts';
-import type { RouteSource } from './route-source.ts';
+import { planIngressFrontend, type IngressFrontend } from './plan.ts';
+import type { Problem, RoutePlan, RouteSource } from './route-source.ts';
 
 export interface IngressControllerOptions {
   /** Namespace of the proxy's pods and Services. */
@@ -37,6 +39,15 @@ export interface IngressControllerDependencies extends ClientDependencies {
   readonly makeCertificate: () => Promise<Certificate>;
 }
 
+interface Plan {
+  readonly ingresses: readonly Ingress[];
+  /** The Service whose address the Ingresses get. */
+  readonly service: Service | undefined;
+  readonly ingress: IngressFrontend;
+  readonly others: readonly RoutePlan[];
+  readonly model: ProxyModel;
+}
+
 /** Changes within this interval are applied to the proxy as one batch. */
 const collectMs = 20;
 const everything = 'everything';
@@ -52,6 +63,8 @@ export class IngressController implements LifecycleService {
   readonly #queue: WorkQueue;
   #certificate: Certificate | undefined;
   #reported = new Set<string>();
+  /** The closures that were found for a version of the model in which nothing is closed. */
+  #checked: { readonly version: string; readonly closures: Closures } = { version: '', closures: new Map() };
   #changeCount = 0;
   #appliedChangeCount: number | undefined;
   constructor(options: IngressControllerOptions, deps: IngressControllerDependencies) {
@@ -82,44 +95,74 @@ export class IngressController implements LifecycleService {
   }
 
   async #reconcile(signal: AbortSignal): Promise<void> {
-    const { client, state, others, proxy, logger } = this.#deps;
-    const { namespace, service, ports } = this.#options;
+    const { client, state, proxy, logger } = this.#deps;
+    const ownService = { namespace: this.#options.namespace, name: this.#options.service };
     const changeCount = this.#changeCount;
-    const ingresses = state.ingresses();
-    if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
-    const served = ingresses.filter((row) => isServedIngress(row, state.classes()));
-    await state.watchSecrets(served.flatMap(authSecretsOf), signal);
-    await state.watchConfigMaps(served.flatMap(headerConfigMapsOf), signal);
-    const services = state.services(namespace);
-    const own = services.find(({ metadata }) => metadata.name === service);
-    const ingress = planIngressFrontend(ingresses, state.classes(), state.view, ports, own, this.#certificate);
-    const plans = others.map((source) => source.plan(state.view, services));
-    const model: ProxyModel = { frontends: [ingress.frontend, ...plans.flatMap(({ frontends }) => frontends)] };
-    const backends = [...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service]));
-    state.use([...backends, { namespace, name: service }]);
+    const plan = await this.#acceptedPlan(await this.#planner(signal));
+    const { ingress, others, model } = plan;
+    state.use([...[...backendsOf(model).values()].flatMap(({ service }) => service ?? []), ownService]);
     const result = await proxy.apply(model, (key) => state.serversOf(key), signal);
     this.#appliedChangeCount = changeCount;
     if (result !== 'unchanged') logger.info({ result, frontends: model.frontends.length }, 'the proxy is up to date');
-    this.#report(ingress.faults);
+    this.#report([
+      ...ingress.faults.map((fault) => ({ ...fault, object: fault.ingress })),
+      ...others.flatMap(({ problems }) => problems),
+    ]);
     // Clients connect as soon as they see an address, so the proxy's own pod must be ready first.
-    if (state.isStarting({ namespace, name: service })) return yieldDefaultClass(client, state.classes(), signal);
+    if (state.isStarting(ownService)) return yieldDefaultClass(client, state.classes(), signal);
     await tryAll(
-      () => writeIngresses(client, ingresses, new Set(ingress.served), own, signal),
-      () => tryEach(plans, (plan) => plan.publish(signal)),
+      () => writeIngresses(client, plan.ingresses, new Set(ingress.served), plan.service, signal),
+      () => tryEach(others, (other) => other.publish(signal)),
       () => yieldDefaultClass(client, state.classes(), signal),
     );
   }
 
+  /** Returns a function that plans the objects as they are now. */
+  async #planner(signal: AbortSignal): Promise<(closures: Closures) => Plan> {
+    const { state } = this.#deps;
+    const { namespace, ports } = this.#options;
+    const ingresses = state.ingresses();
+    const classes = state.classes();
+    if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
+    const served = ingresses.filter((row) => isServedIngress(row, classes));
+    await state.watchSecrets(served.flatMap(authSecretsOf), signal);
+    await state.watchConfigMaps(served.flatMap(headerConfigMapsOf), signal);
+    const services = state.services(namespace);
+    const service = services.find(({ metadata }) => metadata.name === this.#options.service);
+    const planners = this.#deps.others.map((source) => source.planner(state.view, services));
+    return (closures) => {
+      const ingress = planIngressFrontend(ingresses, classes, state.view, ports, service, this.#certificate, closures);
+      const others = planners.map((planOther) => planOther(closures));
+      const model = { frontends: [ingress.frontend, ...others.flatMap(({ frontends }) => frontends)] };
+      return { ingresses, service, ingress, others, model };
+    };
+  }
+
+  /** Returns the plan in which the objects that the proxy rejects are closed. */
+  async #acceptedPlan(planWith: (closures: Closures) => Plan): Promise<Plan> {
+    const open = planWith(new Map());
+    const objects = [...oldestFirst(open.ingress.served), ...open.others.flatMap(({ served }) => served)];
+    // An object that was created again has the same model, and another UID.
+    const version = [modelVersion(open.model), ...objects.map(({ metadata }) => metadata.uid)].join();
+    if (version !== this.#checked.version) {
+      const closures = await findClosures(objects, this.#checked.closures, (trial) =>
+        this.#deps.proxy.check((trial.size === 0 ? open : planWith(trial)).model),
+      );
+      this.#checked = { version, closures };
+    }
+    return this.#checked.closures.size === 0 ? open : planWith(this.#checked.closures);
+  }
+
   /** Records an event for each problem once, and again if it recurs. */
-  #report(faults: readonly IngressProblem[]): void {
-    const found = new Map(faults.map((fault) => [faultKey(fault), fault]));
-    for (const [key, { ingress, reason, message }] of found)
-      if (!this.#reported.has(key)) this.#deps.events.record(ingress, { type: 'Warning', reason, message });
-    this.#reported = new Set(found.keys());
+  #report(problems: readonly Problem[]): void {
+    const byKey = new Map(problems.map((problem) => [problemKey(problem), problem]));
+    for (const [key, { object, reason, message }] of byKey) {
+      if (!this.#reported.has(key)) this.#deps.events.record(object, { type: 'Warning', reason, message });
+    }
+    this.#reported = new Set(byKey.keys());
   }
 }
 
-function faultKey({ ingress, reason, message }: IngressProblem): string {
-  const { uid = '' } = (ingress satisfies Ingress).metadata;
-  return `${uid} ${reason} ${message}`;
+function problemKey({ object, reason, message }: Problem): string {
+  return `${object.metadata.uid} ${reason} ${message}`;
 }

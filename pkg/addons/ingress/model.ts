@@ -111,11 +111,18 @@ export interface Backend {
   readonly service?: ServicePortKey | undefined;
   /** One server in place of a Service. Its address can be a DNS name. */
   readonly external?: Server | undefined;
+  /** Another backend in place of a Service. Its retries count as one attempt of this backend. */
+  readonly next?: Backend;
   readonly protocol?: BackendProtocol | undefined;
   /** For `https`, `h2` and `tcp`. */
   readonly tls?: BackendTls;
   readonly actions?: readonly Action[];
+  /** For each pause of the server. Zero means no limit. */
   readonly serverTimeoutMs?: number | undefined;
+  /** For each attempt, from the end of the request to the end of the response. */
+  readonly deadlineMs?: number | undefined;
+  /** Whether the attempts end as soon as the client closes its side of the connection. */
+  readonly endsWithClient?: boolean;
   readonly connectTimeoutMs?: number | undefined;
   /** For idle WebSockets. */
   readonly tunnelTimeoutMs?: number | undefined;
@@ -145,8 +152,10 @@ export interface StickyCookie {
 
 export interface Retries {
   readonly count: number;
-  readonly failures: readonly ('error' | 'timeout' | 'invalid_header')[];
+  readonly failures: readonly ('connect' | 'error' | 'timeout' | 'invalid_header')[];
   readonly statuses: readonly number[];
+  /** Whether POST and PATCH requests are sent again too, although that could repeat a side effect. */
+  readonly repeatsAllMethods?: boolean;
 }
 
 /** For each port at which clients reach the HTTP frontend, the one at which they reach HTTPS. The last row wins. */
@@ -171,8 +180,13 @@ export interface ServicePortKey {
 
 /** Applied in order. An action that responds ends the list. */
 export type Action =
-  | { readonly kind: 'set-header' | 'add-header'; readonly on: Side; readonly name: string; readonly value: string }
-  | { readonly kind: 'remove-header'; readonly on: Side; readonly name: string }
+  | {
+      readonly kind: 'set-header' | 'add-header';
+      readonly on: Side | 'redirect';
+      readonly name: string;
+      readonly value: string;
+    }
+  | { readonly kind: 'remove-header'; readonly on: Side | 'redirect'; readonly name: string }
   | { readonly kind: 'set-path'; readonly value: string }
   | { readonly kind: 'replace-prefix'; readonly prefix: string; readonly value: string }
   | {
@@ -210,10 +224,12 @@ export type Action =
   | {
       readonly kind: 'redirect';
       readonly status: number;
-      /** The origin of the redirect. Absent parts keep the values from the request. */
-      readonly scheme?: 'http' | 'https';
+      readonly scheme: 'http' | 'https';
+      /** If absent, the host of the request stays. */
       readonly host?: string;
-      readonly port?: number;
+      readonly port: number;
+      /** Replaces the port for the clients that have used a published one. The last row wins. */
+      readonly publishedPorts?: readonly { readonly requested: number; readonly redirected: number }[];
     }
   /** CORS: responds to preflight requests and adds the headers to each response. */
   | {

@@ -9,9 +9,12 @@ import { checkDns1123Subdomain } from '../../api/names.ts';
 import { sameJson } from '../../base/same-json.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
+import { rejectionText, type Closures } from './closures.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import { httpsPortsOf } from './cluster/https-ports.ts';
+import { publishedPairs } from './cluster/published-ports.ts';
 import { ingressAddresses } from './cluster/write-status.ts';
+import { closedIngress } from './ingress/closed-ingress.ts';
+import { ruleHosts } from './ingress/locations.ts';
 import { planIngresses, type IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, Frontend } from './model.ts';
 import type { IngressPorts } from './ingress/auth-annotations.ts';
@@ -50,6 +53,23 @@ function classProblems(
   return [{ ingress, reason: 'IngressClassNotFound', message }];
 }
 
+function closureProblems(ingress: Ingress, closures: Closures): readonly IngressProblem[] {
+  const closure = closures.get(ingress.metadata.uid);
+  if (closure === undefined) return [];
+  const message = `${rejectionText(closure)}; it serves no requests until you change it`;
+  return [{ ingress, reason: 'RejectedByProxy', message }];
+}
+
+function withClosures(ingresses: readonly Ingress[], closures: Closures): readonly Ingress[] {
+  if (closures.size === 0) return ingresses;
+  const ingressCounts = new Map<string, number>();
+  for (const host of ingresses.flatMap(ruleHosts)) ingressCounts.set(host, (ingressCounts.get(host) ?? 0) + 1);
+  return ingresses.map((ingress) => {
+    const closure = closures.get(ingress.metadata.uid);
+    return closure === undefined ? ingress : closedIngress(ingress, closure, (host) => ingressCounts.get(host) !== 1);
+  });
+}
+
 /** The frontend that all Ingresses share. `service` is the proxy's, and `fallback` is the default certificate. */
 export function planIngressFrontend(
   ingresses: readonly Ingress[],
@@ -58,13 +78,14 @@ export function planIngressFrontend(
   ports: IngressPorts,
   service: Service | undefined,
   fallback: Certificate | undefined,
+  closures: Closures,
 ): IngressFrontend {
   const served = ingresses.filter((ingress) => isServedIngress(ingress, classes));
   const { routes, certificates, clientCas, hostCiphers, streams, faults } = planIngresses(
-    served,
+    withClosures(served, closures),
     view,
     ports,
-    httpsPortsOf(service),
+    publishedPairs(service, 80, 443).map(([http, https]) => ({ http, https })),
   );
   const all = [...(fallback === undefined ? [] : [fallback]), ...certificates];
   const https = {
@@ -81,5 +102,13 @@ export function planIngressFrontend(
     kind: 'ingress',
     sections: [{ hostname: '', routes }],
   };
-  return { frontend, served, faults: [...faults, ...ingresses.flatMap((row) => classProblems(row, classes, service))] };
+  return {
+    frontend,
+    served,
+    faults: [
+      ...faults.filter(({ ingress }) => !closures.has(ingress.metadata.uid)),
+      ...served.flatMap((ingress) => closureProblems(ingress, closures)),
+      ...ingresses.flatMap((ingress) => classProblems(ingress, classes, service)),
+    ],
+  };
 }

@@ -2,7 +2,7 @@ import { existsSync, unwatchFile, watchFile } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { formatHostPorts, hostPortsAnnotation } from '../../api/published-ports.ts';
+import { formatHostPorts, gatewayNamespaceLabel, hostPortsAnnotation } from '../../api/published-ports.ts';
 import { sleep } from '../../base/clock.ts';
 import { attempt } from '../../base/errors.ts';
 import { watchPath } from '../../base/files/watch-path.ts';
@@ -14,6 +14,7 @@ import { Informer, keepLabels } from '../../client/informer.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
@@ -65,6 +66,12 @@ const lookAgainMs = 500;
 const privilegedRetryMs = 2_000;
 const ingressService = 'kube-system/ingress';
 const serviceLabel = 'kubernetes.io/service-name';
+
+const serviceKey = ({ metadata }: Service): string => `${metadata.namespace}/${metadata.name}`;
+
+function isOfIngressController(service: Service): boolean {
+  return serviceKey(service) === ingressService || service.metadata.labels?.[gatewayNamespaceLabel] !== undefined;
+}
 
 /** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
 function servedBy({ metadata, endpoints }: EndpointSlice): readonly string[] {
@@ -177,8 +184,8 @@ export class ServiceForwarder implements Runnable {
       const reservedPorts = hostNetworkPorts(slices.list(), this.#options.nodes);
       await this.sync(informer.list(), classes.list(), mappings, withEndpoints, reservedPorts);
       if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
-      const ingress = informer.get(ingressService);
-      if (ingress !== undefined && withEndpoints.has(ingressService)) await this.#annotate(client, ingress, signal);
+      const served = [...withEndpoints].flatMap((key) => informer.get(key) ?? []);
+      await tryEach(served.filter(isOfIngressController), (service) => this.#annotate(client, service, signal));
     };
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
     try {
@@ -193,8 +200,8 @@ export class ServiceForwarder implements Runnable {
   async #annotate(client: ApiClient, service: Service, signal: AbortSignal): Promise<void> {
     const ports = new Map<number, number>();
     for (const { plan, listener } of this.#open.values()) {
-      const isIngress = plan.service === ingressService && plan.kind === 'LoadBalancer';
-      if (isIngress && listener !== undefined) ports.set(plan.servicePort, listener.port);
+      const isOwn = plan.service === serviceKey(service) && plan.kind === 'LoadBalancer';
+      if (isOwn && listener !== undefined) ports.set(plan.servicePort, listener.port);
     }
     const text = formatHostPorts(ports);
     if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;

@@ -247,7 +247,7 @@ beforeAll(async () => {
   await installGatewayApi(admin, { ...deps, clock: new SystemClock(), signal: stop.signal });
   const source = new GatewayApi(admin, { namespace: 'kube-system', selector: {}, firstPort: 10_000 }, deps);
   const state = new ClusterState(admin, source.watches, deps);
-  const { runtimeApi } = new FakeProxyProcess(directory);
+  const { runtimeApi, checkConfig } = new FakeProxyProcess(directory);
   const ingress = new IngressController(
     { namespace: 'kube-system', service: 'ingress', ports: { http: 80, https: 443 } },
     {
@@ -255,7 +255,7 @@ beforeAll(async () => {
       client: admin,
       state,
       others: [source],
-      proxy: new Proxy({ directory, ipv6: false, accessLog: false }, { ...deps, runtimeApi }),
+      proxy: new Proxy({ directory, ipv6: false, accessLog: false }, { ...deps, runtimeApi, checkConfig }),
       events: new EventRecorder(admin, { component: 'ingress-controller' }, deps),
       makeCertificate: () => Promise.resolve({ pem: '', hosts: [] }),
     },

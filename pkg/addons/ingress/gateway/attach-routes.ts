@@ -1,42 +1,43 @@
+import type { Closures } from '../closures.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { coversHost } from '../haproxy/route-table.ts';
 import type { Route } from '../model.ts';
 import type { TlsPolicies } from './backend-tls.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import { admits, type CheckedListener } from './listeners.ts';
+import { errorFinding, routeErrors } from './route-errors.ts';
 import { routesOf, type AnyRoute } from './route-rules.ts';
-import {
-  gatewayGroup,
-  type Gateway,
-  type GatewayClass,
-  type ParentReference,
-  type ParentStatus,
-  type ReferenceGrant,
-} from './types.ts';
+import { gatewayGroup, type Gateway, type ParentReference, type ParentStatus, type ReferenceGrant } from './types.ts';
 
 export const gatewayControllerName = 'coxswain.io/gateway-controller';
 
 export interface CheckedGateway {
   readonly gateway: Gateway;
-  readonly gatewayClass?: GatewayClass | undefined;
+  /** Why the whole Gateway is not accepted. */
+  readonly rejection?: Finding | undefined;
   readonly listeners: readonly CheckedListener[];
 }
 
 export interface Attached {
   readonly listener: CheckedListener;
   readonly routes: readonly Route[];
+  /** If false, the routes only close their matches. */
+  readonly isAccepted: boolean;
 }
 
 export interface Attachment {
   /** The route's status for each parent that this controller serves. */
   readonly parents: readonly ParentStatus[];
   readonly attached: readonly Attached[];
+  /** What the proxy cannot serve of a route that a listener allows. */
+  readonly error: Finding | undefined;
 }
 
 export interface AttachContext {
   readonly view: ClusterView;
   readonly grants: readonly ReferenceGrant[];
   readonly policies: TlsPolicies;
+  readonly closures: Closures;
   readonly now: string;
   readonly findGateway: (namespace: string, name: string) => CheckedGateway | undefined;
 }
@@ -46,6 +47,11 @@ export function attachRoute(route: AnyRoute, context: AttachContext): Attachment
   const attached: Attached[] = [];
   const { metadata, spec, status } = route.object;
   const { namespace = '', generation = 0 } = metadata;
+  const closure = context.closures.get(metadata.uid);
+  const errors = routeErrors(route, closure);
+  const error = errorFinding(errors);
+  const isAccepted = error?.type !== 'Accepted';
+  const keepsMatches = closure === undefined || closure.extent === 'backends';
   const parents = (spec.parentRefs ?? []).flatMap((parentRef): readonly ParentStatus[] => {
     const { group = gatewayGroup, kind = 'Gateway', name } = parentRef;
     if (group !== gatewayGroup || kind !== 'Gateway') return [];
@@ -55,23 +61,24 @@ export function attachRoute(route: AnyRoute, context: AttachContext): Attachment
     const findings: Finding[] = [];
     const { view, grants, policies } = context;
     const routeContext = { kind: route.resource.kind, namespace, view, grants, policies };
-    for (const { listener, hostnames } of listeners)
-      attached.push({
-        listener,
-        routes: routesOf(route, hostnames, listener.listener, routeContext, findings),
-      });
+    for (const { listener, hostnames } of listeners) {
+      const routes = routesOf(route, errors, hostnames, listener.listener, routeContext, findings);
+      attached.push({ listener, routes: keepsMatches ? routes : [], isAccepted });
+    }
     // References are checked even if no listener accepts the route.
     const [first] = checked.listeners;
-    if (listeners.length === 0 && first !== undefined) routesOf(route, [''], first.listener, routeContext, findings);
+    if (listeners.length === 0 && first !== undefined) {
+      routesOf(route, errors, [''], first.listener, routeContext, findings);
+    }
     const previous = status?.parents?.find(
       (row) => row.controllerName === gatewayControllerName && sameParent(row.parentRef, parentRef),
     );
     const resolved = findings.find(({ type }) => type === 'ResolvedRefs');
-    const partial = findings.find(({ type }) => type === 'PartiallyInvalid');
+    const ownError = accepted.status ? error : undefined;
     const all = [
-      accepted,
+      ownError?.type === 'Accepted' ? ownError : accepted,
       resolved ?? { type: 'ResolvedRefs', status: true, reason: 'ResolvedRefs' },
-      ...(partial === undefined ? [] : [partial]),
+      ...(ownError?.type === 'PartiallyInvalid' ? [ownError] : []),
     ];
     return [
       {
@@ -81,7 +88,7 @@ export function attachRoute(route: AnyRoute, context: AttachContext): Attachment
       },
     ];
   });
-  return { parents, attached };
+  return { parents, attached, error: attached.length > 0 ? error : undefined };
 }
 
 function sameParent(a: ParentReference, b: ParentReference): boolean {

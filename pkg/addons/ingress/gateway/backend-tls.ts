@@ -2,7 +2,9 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { keyOfServicePort, type BackendTls } from '../model.ts';
 import { caBundleOf, type GatewayView } from './ca-bundles.ts';
 import type { Finding } from './conditions.ts';
+import { backendTlsPolicySchema } from './crds/policy-schemas.ts';
 import type { BackendTlsPolicy } from './types.ts';
+import { unknownFields, unsupportedText } from './unknown-fields.ts';
 
 /** A BackendTLSPolicy with the validation results that do not depend on Gateways. */
 export interface CheckedPolicy {
@@ -104,6 +106,8 @@ function validationOf(
     reason,
     ...(message !== undefined && { message }),
   });
+  const unknown = unknownFields(spec, backendTlsPolicySchema);
+  if (unknown.length > 0) return { findings: [accepted('Invalid', unsupportedText(unknown)), resolved] };
   if (caCertificateRefs.length === 0)
     return {
       findings: [accepted('Invalid', 'wellKnownCACertificates is not supported; use caCertificateRefs'), resolved],

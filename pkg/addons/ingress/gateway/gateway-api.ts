@@ -4,6 +4,7 @@ import { Informer, type InformerEvent } from '../../../client/informer.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { configMaps } from '../../../client/resources.ts';
 import type { ConfigMap, Service } from '../../../generated/types/core-v1.ts';
+import type { Closures } from '../closures.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { trimObject } from '../cluster/trim-object.ts';
 import type { RoutePlan, RouteSource, Watch } from '../route-source.ts';
@@ -66,7 +67,7 @@ export class GatewayApi implements RouteSource {
     ];
   }
 
-  plan(cluster: ClusterView, services: readonly Service[]): RoutePlan {
+  planner(cluster: ClusterView, services: readonly Service[]): (closures: Closures) => RoutePlan {
     const { classes, httpRoutes: http, grpcRoutes: grpc, grants, tlsPolicies } = this.#objects;
     const view = {
       ...cluster,
@@ -83,10 +84,14 @@ export class GatewayApi implements RouteSource {
       tlsPolicies: tlsPolicies?.list() ?? [],
     };
     const now = formatTime(this.#clock.nowMs());
-    const plan = planGateways(objects, view, services, { ...this.#options, now });
-    return {
-      frontends: plan.frontends,
-      publish: (signal) => publishPlan(this.#client, plan, services, signal, tlsPolicies?.resource),
+    return (closures) => {
+      const plan = planGateways(objects, view, services, { ...this.#options, now, closures });
+      return {
+        frontends: plan.frontends,
+        served: plan.served,
+        problems: plan.problems,
+        publish: (signal) => publishPlan(this.#client, plan, services, signal, tlsPolicies?.resource),
+      };
     };
   }
 }
@@ -95,8 +100,10 @@ export class GatewayApi implements RouteSource {
 export function withoutGateways(client: ApiClient): RouteSource {
   return {
     watches: [],
-    plan: (_, services) => ({
+    planner: (_, services) => () => ({
       frontends: [],
+      served: [],
+      problems: [],
       publish: async (signal) => {
         await ensureServices(client, [], services, signal);
       },

@@ -2,6 +2,7 @@ import { compareHostnames, compareRoutes, coversHost } from '../haproxy/route-ta
 import type { Frontend, Route, Stream } from '../model.ts';
 import type { PlannedService } from './gateway-services.ts';
 import { isHttp, type CheckedListener } from './listeners.ts';
+import { withPublishedRedirects } from './redirect-ports.ts';
 
 type RoutesOf = (listener: CheckedListener) => readonly Route[];
 
@@ -23,17 +24,21 @@ function streamsOf(listeners: readonly CheckedListener[], routesOf: RoutesOf): r
 
 /** Returns one frontend for each port of a Gateway. */
 export function frontendsOf(
-  { gateway: { gateway, listeners }, service, proxyPorts }: PlannedService,
+  { gateway: { gateway, listeners }, service, stored, proxyPorts }: PlannedService,
   routesOf: RoutesOf,
 ): readonly Frontend[] {
   const { namespace = '', name = '' } = gateway.metadata;
   // The name becomes part of file names, which have at most 255 bytes.
   const prefix = name.length <= 63 ? `${namespace}_${name}` : (service.metadata.name ?? '');
+  const hostnames = new Set(
+    listeners.flatMap((row) => [hostnameOf(row), ...routesOf(row).map(({ hostname }) => hostname)]),
+  );
   return [...proxyPorts].map(([port, proxyPort]) => {
     const own = listeners.filter((row) => row.usable && row.listener.port === port);
     const http = own.filter(({ listener }) => isHttp(listener));
     const certificates = http.flatMap((row) => row.certificates);
     const portCa = http[0]?.portCa;
+    const redirects = { service: stored, listenerPort: port, hostnames };
     return {
       name: `${prefix}_${port}`,
       ports: [
@@ -46,7 +51,10 @@ export function frontendsOf(
       ],
       wildcardLabels: 'many',
       kind: 'gateway',
-      sections: http.map((row) => ({ hostname: hostnameOf(row), routes: routesOf(row) })),
+      sections: http.map((row) => ({
+        hostname: hostnameOf(row),
+        routes: routesOf(row).map((route) => withPublishedRedirects(route, redirects)),
+      })),
     };
   });
 }

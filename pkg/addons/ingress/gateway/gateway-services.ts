@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
+import { gatewayNamespaceLabel } from '../../../api/published-ports.ts';
 import type { Service, ServicePort } from '../../../generated/types/core-v1.ts';
 import type { NewObject } from '../../../client/resource.ts';
 import type { CheckedGateway } from './attach-routes.ts';
 
 /** The upstream label for resources that belong to a Gateway. */
 const nameLabel = 'gateway.networking.k8s.io/gateway-name';
-const namespaceLabel = 'coxswain.io/gateway-namespace';
 const nameMax = 63;
 
 export interface ServiceOptions {
@@ -19,12 +19,14 @@ export interface ServiceOptions {
 export interface PlannedService {
   readonly gateway: CheckedGateway;
   readonly service: NewObject<Service>;
+  /** The Service as the cluster has it. */
+  readonly stored: Service | undefined;
   /** Maps listener ports to proxy ports. */
   readonly proxyPorts: ReadonlyMap<number, number>;
 }
 
 export function isGatewayService({ metadata }: Pick<Service, 'metadata'>): boolean {
-  return metadata.labels?.[namespaceLabel] !== undefined;
+  return metadata.labels?.[gatewayNamespaceLabel] !== undefined;
 }
 
 /**
@@ -58,7 +60,9 @@ export function planServices(
     // A Gateway keeps its address while it has no valid listener, for example while a certificate is being replaced.
     const ports = planned.length === 0 ? former : planned;
     if (ports.length === 0) return [];
-    return [{ gateway: checked, proxyPorts, service: serviceOf(checked, name, ports, options) }];
+    return [
+      { gateway: checked, stored: byName.get(name), proxyPorts, service: serviceOf(checked, name, ports, options) },
+    ];
   });
 }
 
@@ -79,7 +83,7 @@ function serviceOf(
       labels: {
         ...infrastructure.labels,
         [nameLabel]: labelOf(gateway.metadata.name ?? ''),
-        [namespaceLabel]: gateway.metadata.namespace ?? '',
+        [gatewayNamespaceLabel]: gateway.metadata.namespace ?? '',
       },
       ...(infrastructure.annotations !== undefined && { annotations: infrastructure.annotations }),
     },
@@ -107,7 +111,7 @@ function serviceNames(
   const isOf = (service: string, { gateway }: CheckedGateway): boolean => {
     const { namespace = '', name = '' } = gateway.metadata;
     const labels = existing.get(service)?.metadata.labels;
-    return labels?.[namespaceLabel] === namespace && labels[nameLabel] === labelOf(name);
+    return labels?.[gatewayNamespaceLabel] === namespace && labels[nameLabel] === labelOf(name);
   };
   const candidates = gateways.map((checked) => {
     const { namespace = '', name = '' } = checked.gateway.metadata;

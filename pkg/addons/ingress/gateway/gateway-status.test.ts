@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import type { GatewayView } from './ca-bundles.ts';
 import { planServices } from './gateway-services.ts';
 import { gatewayStatus } from './gateway-status.ts';
-import { checkListeners } from './listeners.ts';
-import type { Gateway } from './types.ts';
+import { checkListeners, rejectionOf } from './listeners.ts';
+import type { Gateway, GatewayClass } from './types.ts';
 
 /** Returns the conditions, as "Type=Status Reason", of a Gateway whose Service has this address. */
 function conditionsFor(spec: object, assigned: string, status: object = {}): readonly string[] {
@@ -13,7 +13,12 @@ function conditionsFor(spec: object, assigned: string, status: object = {}): rea
     spec: { listeners, ...spec },
     status,
   } as unknown as Gateway;
-  const checked = { gateway, listeners: checkListeners(gateway, {} as GatewayView, []) };
+  const rejection = rejectionOf(gateway, { spec: {} } as GatewayClass, undefined);
+  const checked = {
+    gateway,
+    rejection,
+    listeners: checkListeners(gateway, {} as GatewayView, [], rejection === undefined),
+  };
   const planned = planServices([checked], [], { namespace: 'x', selector: {}, firstPort: 10_000 });
   const services = planned.map(({ service }) => ({
     ...service,

@@ -1,24 +1,23 @@
 import type { Service } from '../../../generated/types/core-v1.ts';
 import { addressesOf } from '../cluster/write-status.ts';
-import type { CheckedGateway } from './attach-routes.ts';
+import type { Attached, CheckedGateway } from './attach-routes.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import type { PlannedService } from './gateway-services.ts';
-import { type CheckedListener, rejectionOf } from './listeners.ts';
+import type { CheckedListener } from './listeners.ts';
 import type { Gateway, GatewayAddress } from './types.ts';
 
 /** Computes a Gateway's status from the existing Services. */
 export function gatewayStatus(
-  { gateway, gatewayClass, listeners }: CheckedGateway,
+  { gateway, rejection, listeners }: CheckedGateway,
   planned: readonly PlannedService[],
   present: readonly Service[],
-  routesAt: ReadonlyMap<CheckedListener, readonly unknown[]>,
+  routesAt: ReadonlyMap<CheckedListener, readonly Attached[]>,
   now: string,
 ): NonNullable<Gateway['status']> {
   const { generation = 0 } = gateway.metadata;
   const wanted = planned.find((row) => row.gateway.gateway === gateway)?.service.metadata.name;
   const service = present.find(({ metadata }) => metadata.name === wanted);
   const addresses = service === undefined ? [] : addressesOf(service);
-  const rejection = rejectionOf(gateway, gatewayClass);
   return {
     addresses,
     conditions: conditionsOf(
@@ -38,7 +37,7 @@ export function gatewayStatus(
       return {
         name: row.listener.name,
         supportedKinds: row.supportedKinds,
-        attachedRoutes: (routesAt.get(row) ?? []).length,
+        attachedRoutes: (routesAt.get(row) ?? []).filter(({ isAccepted }) => isAccepted).length,
         conditions: conditionsOf(row.findings, previous?.conditions, generation, now),
       };
     }),

@@ -1,4 +1,5 @@
 import { selectorMatches } from '../../../api/selectors/label-selector.ts';
+import { rejectionText, type Closure } from '../closures.ts';
 import { certificateOf } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { coversHost } from '../haproxy/route-table.ts';
@@ -6,6 +7,7 @@ import type { Certificate, PortCa } from '../model.ts';
 import type { GatewayView } from './ca-bundles.ts';
 import { readClientValidation } from './client-validation.ts';
 import type { Finding } from './conditions.ts';
+import { gatewaySchema } from './crds/gateway-schemas.ts';
 import { isPermitted } from './reference-grants.ts';
 import {
   gatewayGroup,
@@ -15,6 +17,7 @@ import {
   type ReferenceGrant,
   type RouteKind,
 } from './types.ts';
+import { unknownFields, unsupportedText } from './unknown-fields.ts';
 
 /** A listener with the validation results that do not depend on its routes. */
 export interface CheckedListener {
@@ -40,36 +43,42 @@ export const terminatesTls = ({ protocol, tls }: Listener): boolean =>
   protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
 
 /** Returns why the whole Gateway is not accepted, in which case none of its listeners is served. */
-export function rejectionOf({ spec }: Gateway, gatewayClass?: GatewayClass): Finding | undefined {
+export function rejectionOf(
+  { spec }: Gateway,
+  gatewayClass: GatewayClass,
+  closure: Closure | undefined,
+): Finding | undefined {
   const reject = (reason: string, message: string): Finding => ({ type: 'Accepted', status: false, reason, message });
-  if (gatewayClass?.spec.parametersRef !== undefined)
+  if (gatewayClass.spec.parametersRef !== undefined)
     return reject('InvalidParameters', `GatewayClass ${spec.gatewayClassName} is not accepted: it has a parametersRef`);
   const strange = spec.addresses?.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
   if (strange !== undefined)
     return reject('UnsupportedAddress', `addresses of type ${strange.type ?? ''} are not supported`);
   if (spec.infrastructure?.parametersRef !== undefined)
     return reject('InvalidParameters', 'infrastructure.parametersRef is not supported');
-  return undefined;
+  const fields = unknownFields(spec, gatewaySchema).filter((field) => !field.startsWith('spec.listeners['));
+  if (fields.length > 0) return reject('UnsupportedValue', unsupportedText(fields));
+  return closure && reject('Invalid', rejectionText(closure));
 }
 
 export function checkListeners(
   gateway: Gateway,
   view: GatewayView,
   grants: readonly ReferenceGrant[],
-  gatewayClass?: GatewayClass,
+  isAccepted: boolean,
 ): readonly CheckedListener[] {
-  const isAccepted = rejectionOf(gateway, gatewayClass) === undefined;
-  return gateway.spec.listeners.map((listener) => {
+  const unknown = unknownFields(gateway.spec, gatewaySchema);
+  return gateway.spec.listeners.map((listener, at) => {
+    const fields = unknown.filter((field) => field.startsWith(`spec.listeners[${at}]`));
     const supported = routeKinds.has(listener.protocol);
     const conflict = conflictOf(listener, gateway.spec.listeners);
     const { kinds, fault: kindFault } = kindsOf(listener);
     const { certificates, fault: certificateFault } = readCertificates(gateway, listener, view, grants);
     const { ca, lacksCa = false, fault: caFault } = readClientValidation(gateway, listener, view, grants);
-    const rejection = conflict ?? (lacksCa ? 'NoValidCACertificate' : undefined);
+    const accepted = acceptance(listener, fields, conflict ?? (lacksCa ? 'NoValidCACertificate' : undefined));
     const fault = certificateFault ?? caFault ?? (supported ? kindFault : undefined);
     const overlap = overlapOf(listener, gateway.spec.listeners);
-    const usable =
-      isAccepted && supported && rejection === undefined && certificateFault === undefined && kinds.length > 0;
+    const usable = isAccepted && accepted.status && certificateFault === undefined && kinds.length > 0;
     return {
       listener,
       supportedKinds: supported ? kinds : [],
@@ -77,14 +86,7 @@ export function checkListeners(
       portCa: ca,
       usable,
       findings: [
-        supported
-          ? { type: 'Accepted', status: rejection === undefined, reason: rejection ?? 'Accepted' }
-          : {
-              type: 'Accepted',
-              status: false,
-              reason: 'UnsupportedProtocol',
-              message: `protocol ${listener.protocol} is not supported; use HTTP, HTTPS, TLS or TCP`,
-            },
+        accepted,
         { type: 'Conflicted', status: conflict !== undefined, reason: conflict ?? 'NoConflicts' },
         fault ?? { type: 'ResolvedRefs', status: true, reason: 'ResolvedRefs' },
         { type: 'Programmed', status: usable, reason: usable ? 'Programmed' : 'Invalid' },
@@ -92,6 +94,17 @@ export function checkListeners(
       ],
     };
   });
+}
+
+function acceptance({ protocol }: Listener, unknown: readonly string[], rejection: string | undefined): Finding {
+  if (!routeKinds.has(protocol)) {
+    const message = `protocol ${protocol} is not supported; use HTTP, HTTPS, TLS or TCP`;
+    return { type: 'Accepted', status: false, reason: 'UnsupportedProtocol', message };
+  }
+  if (unknown.length > 0) {
+    return { type: 'Accepted', status: false, reason: 'UnsupportedValue', message: unsupportedText(unknown) };
+  }
+  return { type: 'Accepted', status: rejection === undefined, reason: rejection ?? 'Accepted' };
 }
 
 /** Detects listener conflicts: only HTTPS and TLS can share a port, and each hostname on it has one listener. */

@@ -20,7 +20,9 @@ export interface GatewayUse {
 
 /** Returns the Services that the routes use as backends. */
 export function servicesOf(routes: readonly Route[]): ReadonlySet<string> {
-  const targets = routes.flatMap((route) => route.targets.flatMap(({ backend }) => backend.service ?? []));
+  const targets = routes.flatMap((route) =>
+    route.targets.flatMap(({ backend }) => (backend.next ?? backend).service ?? []),
+  );
   return new Set(targets.map(({ namespace, name }) => `${namespace}/${name}`));
 }
 

@@ -17,7 +17,12 @@ test('disabling the Gateway API deletes the Services of Gateways, and no others'
   for (const metadata of [{ name: 'gateway-shop-edge', labels }, { name: 'ingress' }])
     server.seed(services, { metadata: { namespace: 'kube-system', ...metadata }, spec: {} } as never);
   const source = withoutGateways(new MemoryTransport(server).client(deps));
-  await source.plan({} as ClusterView, server.all(services)).publish(new AbortController().signal);
+  await source
+    .planner(
+      {} as ClusterView,
+      server.all(services),
+    )(new Map())
+    .publish(new AbortController().signal);
   expect(server.all(services).map(({ metadata }) => metadata.name)).toEqual(['ingress']);
 });
 

@@ -21,10 +21,11 @@ export function actionsOf(
   context: RouteContext,
   findings: Finding[],
 ): readonly Action[] {
+  const responseSide = filters.some(({ requestRedirect }) => requestRedirect !== undefined) ? 'redirect' : 'response';
   return filters.flatMap((filter): readonly Action[] => {
     const { requestHeaderModifier, responseHeaderModifier, requestRedirect, urlRewrite, requestMirror } = filter;
     if (requestHeaderModifier !== undefined) return headerActions('request', requestHeaderModifier);
-    if (responseHeaderModifier !== undefined) return headerActions('response', responseHeaderModifier);
+    if (responseHeaderModifier !== undefined) return headerActions(responseSide, responseHeaderModifier);
     if (urlRewrite !== undefined)
       return [
         ...(urlRewrite.hostname === undefined
@@ -46,7 +47,7 @@ export function actionsOf(
 }
 
 function headerActions(
-  on: 'request' | 'response',
+  on: 'request' | 'response' | 'redirect',
   { set = [], add = [], remove = [] }: HeaderChange,
 ): readonly Action[] {
   return [
@@ -94,7 +95,7 @@ function redirectActions(
       status: redirect.statusCode ?? 302,
       scheme,
       ...(redirect.hostname !== undefined && { host: redirect.hostname }),
-      ...(port !== wellKnownPort[scheme] && { port }),
+      port,
     },
   ];
 }
@@ -113,6 +114,10 @@ function mirrorActions(
   else if (found.policy !== undefined || ['https', 'h2'].includes(protocolOf(found.port)))
     findings.push(
       fault('UnsupportedProtocol', `requests cannot be mirrored to Service ${backendRef.name}, which requires TLS`),
+    );
+  else if (context.kind === 'GRPCRoute' || protocolOf(found.port) === 'h2c')
+    findings.push(
+      fault('UnsupportedProtocol', `requests cannot be mirrored to Service ${backendRef.name}, which requires HTTP/2`),
     );
   else if (share > 0) {
     const host = address.includes(':') ? `[${address}]` : address;

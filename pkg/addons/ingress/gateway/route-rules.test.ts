@@ -12,7 +12,14 @@ test('gRPC uses HTTP/2, with TLS if the port requires it', () => {
       (route) => {
         const policies = { all: [], byPort: new Map() };
         const context = { kind: route.resource.kind, namespace: 'a', view, grants: [], policies };
-        const [found] = routesOf(route, [''], { name: 'l', port: 80, protocol: 'HTTP' }, context, []);
+        const [found] = routesOf(
+          route,
+          { route: undefined, rules: [] },
+          [''],
+          { name: 'l', port: 80, protocol: 'HTTP' },
+          context,
+          [],
+        );
         return found?.targets[0]?.backend.protocol;
       },
     );

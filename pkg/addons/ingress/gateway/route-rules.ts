@@ -1,10 +1,11 @@
-import { parseDurationMs } from '../../../base/duration.ts';
 import type { Resource } from '../../../client/resource.ts';
 import { protocolOf } from '../cluster/cluster-view.ts';
-import { isPattern, toPcre } from '../haproxy/patterns.ts';
+import { toPcre } from '../haproxy/patterns.ts';
 import type { Backend, Match, Route, Target, ValueMatch } from '../model.ts';
+import { withAttempts } from './attempts.ts';
 import type { Finding } from './conditions.ts';
 import { actionsOf, findService, type RouteContext } from './route-actions.ts';
+import { invalidPattern, type RouteErrors } from './route-errors.ts';
 import { isHttp, terminatesTls } from './listeners.ts';
 import {
   grpcRoutes,
@@ -47,9 +48,13 @@ function grpcPath({ method: { type = 'Exact', service, method } = {} }: GrpcMatc
   return { type: 'RegularExpression', value: `/${service ?? '[^/]+'}/${method ?? '[^/]+'}` };
 }
 
-/** Returns the routes of all rules for these hosts of one listener. Adds problems to `findings`. */
+/**
+ * Returns the routes of all rules for these hosts of one listener. Adds problems to `findings`. A rule with an error
+ * keeps its matches and has no target, so that its requests do not reach a rule with fewer checks.
+ */
 export function routesOf(
   route: AnyRoute,
+  errors: RouteErrors,
   hostnames: readonly string[],
   listener: Listener,
   context: RouteContext,
@@ -59,33 +64,25 @@ export function routesOf(
   const created = typeof creationTimestamp === 'string' ? creationTimestamp : '';
   return route.rules.flatMap((rule, at) => {
     const { matches = [] } = rule;
+    const isClosed = (errors.route ?? errors.rules[at]) !== undefined;
     return (matches.length === 0 ? [{}] : matches).flatMap((row, index) => {
-      const match = matchOf(row, findings);
-      if (match === undefined) return [];
+      if (invalidPattern(row) !== undefined) return [];
+      const match = matchOf(row);
       const targets = isHttp(listener)
         ? targetsOf(rule, match, listener, context, findings)
         : streamTargets(rule, listener, context, findings);
       return hostnames.map((hostname) => ({
         hostname,
         match,
-        targets,
+        targets: isClosed ? [] : targets,
         order: [created, `${namespace}/${name}`, at * 1000 + index] as const,
       }));
     });
   });
 }
 
-function matchOf({ path, method, headers = [], queryParams = [] }: HttpMatch, findings: Finding[]): Match | undefined {
+function matchOf({ path, method, headers = [], queryParams = [] }: HttpMatch): Match {
   const { type = 'PathPrefix', value = '/' } = path ?? {};
-  const patterns = [...headers, ...queryParams].filter((row) => row.type === 'RegularExpression');
-  const wrong = [...(type === 'RegularExpression' ? [value] : []), ...patterns.map((row) => row.value)].find(
-    (pattern) => !isPattern(pattern),
-  );
-  if (wrong !== undefined) {
-    const message = `"${wrong}" is not a regular expression; its match is left out`;
-    findings.push({ type: 'PartiallyInvalid', status: true, reason: 'UnsupportedValue', message });
-    return undefined;
-  }
   return {
     path:
       type === 'RegularExpression'
@@ -129,16 +126,16 @@ const overHttp2 = { http: 'h2c', h2c: 'h2c', https: 'h2', h2: 'h2' } as const;
 const overTls = { http: 'https', h2c: 'h2', https: 'https', h2: 'h2' } as const;
 
 function targetsOf(
-  { filters = [], backendRefs = [], timeouts }: RouteRule,
+  rule: RouteRule,
   match: Match,
   listener: Listener,
   context: RouteContext,
   findings: Finding[],
 ): readonly Target[] {
+  const { filters = [], backendRefs = [] } = rule;
   const actions = actionsOf(filters, match, listener, context, findings);
   if (actions.some(({ kind }) => kind === 'redirect' || kind === 'answer'))
     return [{ weight: 1, backend: { actions } }];
-  const timeoutMs = serverTimeoutMs(timeouts);
   return backendRefs.map(({ weight = 1, ...reference }) => {
     const found = findService(reference, context);
     if ('finding' in found) {
@@ -158,15 +155,7 @@ function targetsOf(
       protocol: policy === undefined ? spoken : overTls[spoken],
       ...(policy?.tls !== undefined && { tls: policy.tls }),
       actions: [...actions, ...actionsOf(reference.filters ?? [], match, listener, context, findings)],
-      ...(timeoutMs !== undefined && { serverTimeoutMs: timeoutMs }),
     };
-    return { weight, backend };
+    return { weight, backend: withAttempts(backend, rule) };
   });
-}
-
-/** Returns the shorter of the two timeouts, which applies to each attempt. Zero means no limit. */
-function serverTimeoutMs({ request, backendRequest }: NonNullable<RouteRule['timeouts']> = {}): number | undefined {
-  const given = [request, backendRequest].flatMap((text) => (text === undefined ? [] : [parseDurationMs(text)]));
-  const limits = given.filter((ms) => ms > 0);
-  return limits.length > 0 ? Math.min(...limits) : given[0];
 }

@@ -24,7 +24,11 @@ export interface Listener {
   readonly hostname?: string;
   readonly port: number;
   readonly protocol: string;
-  readonly tls?: { readonly mode?: string; readonly certificateRefs?: readonly ObjectReference[] };
+  readonly tls?: {
+    readonly mode?: string;
+    readonly certificateRefs?: readonly ObjectReference[];
+    readonly options?: Readonly<Record<string, string>>;
+  };
   readonly allowedRoutes?: {
     readonly kinds?: readonly RouteKind[];
     readonly namespaces?: { readonly from?: 'All' | 'Same' | 'Selector'; readonly selector?: LabelSelector };
@@ -60,6 +64,7 @@ export interface Gateway extends ApiObject {
     readonly gatewayClassName: string;
     readonly listeners: readonly Listener[];
     readonly addresses?: readonly GatewayAddress[];
+    readonly allowedListeners?: { readonly namespaces?: { readonly from?: string } };
     readonly tls?: {
       readonly backend?: { readonly clientCertificateRef?: ObjectReference };
       readonly frontend?: {
@@ -150,6 +155,7 @@ export interface RouteRule {
   readonly matches?: readonly HttpMatch[];
   readonly filters?: readonly RouteFilter[];
   readonly backendRefs?: readonly BackendReference[];
+  readonly retry?: { readonly codes?: readonly number[]; readonly attempts?: number; readonly backoff?: string };
   readonly timeouts?: { readonly request?: string; readonly backendRequest?: string };
 }
 
@@ -212,6 +218,7 @@ export interface BackendTlsPolicy extends ApiObject {
       /** A port's name. */
       readonly sectionName?: string;
     }[];
+    readonly options?: Readonly<Record<string, string>>;
     readonly validation: {
       readonly hostname: string;
       readonly caCertificateRefs?: readonly { readonly group: string; readonly kind: string; readonly name: string }[];

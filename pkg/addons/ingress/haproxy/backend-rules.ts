@@ -21,11 +21,15 @@ const noTimeoutMs = 24 * 3_600_000;
 
 /** The lines of a backend, without its servers. */
 export function backendRules({ actions = [], ...backend }: Backend, config: ConfigFiles): readonly string[] {
-  const { serverTimeoutMs, connectTimeoutMs, tunnelTimeoutMs, stickyCookie, hashKey, retries } = backend;
+  const { serverTimeoutMs, deadlineMs, connectTimeoutMs, tunnelTimeoutMs, stickyCookie, hashKey, retries } = backend;
   const timeout = (name: string, ms: number | undefined): readonly string[] =>
     ms === undefined ? [] : [`timeout ${name} ${Math.min(ms || noTimeoutMs, noTimeoutMs)}ms`];
   return [
-    ...timeout('server', serverTimeoutMs),
+    ...timeout('server', deadlineMs ?? serverTimeoutMs),
+    ...(deadlineMs === undefined
+      ? []
+      : ['filter lua.deadline', `http-request set-var(txn.deadline_ms) int(${Math.min(deadlineMs, noTimeoutMs)})`]),
+    ...(backend.endsWithClient === true ? ['option abortonclose'] : []),
     ...timeout('connect', connectTimeoutMs),
     ...timeout('tunnel', tunnelTimeoutMs),
     ...(stickyCookie === undefined ? [] : stickyCookieRules(stickyCookie)),
@@ -34,10 +38,12 @@ export function backendRules({ actions = [], ...backend }: Backend, config: Conf
       : [`http-request set-var-fmt(txn.key) ${format(hashKey)}`, 'balance hash var(txn.key)', 'hash-type consistent']),
     ...(retries === undefined ? [] : retryRules(retries)),
     ...actions.flatMap((action) => rulesOf(action, backend, config)),
+    ...repetitionRules(backend),
   ];
 }
 
 const retryEvents = {
+  connect: ['conn-failure'],
   error: ['conn-failure', 'empty-response'],
   timeout: ['conn-failure', 'response-timeout'],
   invalid_header: ['junk-response'],
@@ -48,14 +54,25 @@ function retryRules({ count, failures, statuses }: Retries): readonly string[] {
   return [`retries ${count}`, `retry-on ${[...events].join(' ') || 'none'}`];
 }
 
+/** Failed connection attempts are retried in any case. A request can be sent again only if the proxy has all of it. */
+function repetitionRules({ service, external, protocol, retries }: Backend): readonly string[] {
+  if (protocol === 'tcp' || (service ?? external) === undefined) return [];
+  return retries?.repeatsAllMethods === true
+    ? ['http-request wait-for-body time 60s if { req.hdr_val(content-length) gt 0 }']
+    : ['http-request disable-l7-retry if { method POST PATCH }'];
+}
+
+/** `http-response` does not see the responses of the proxy itself. */
+const headerPhases = { request: 'http-request', response: 'http-response', redirect: 'http-after-response' } as const;
+
 function rulesOf(action: Action, backend: Backend, config: ConfigFiles): readonly string[] {
   const deny = backend.protocol === 'tcp' ? 'tcp-request content reject' : 'http-request deny deny_status 403';
   switch (action.kind) {
     case 'set-header':
     case 'add-header':
-      return [`http-${action.on} ${action.kind} ${word(action.name)} ${word(literal(action.value))}`];
+      return [`${headerPhases[action.on]} ${action.kind} ${word(action.name)} ${word(literal(action.value))}`];
     case 'remove-header':
-      return [`http-${action.on} del-header ${word(action.name)}`];
+      return [`${headerPhases[action.on]} del-header ${word(action.name)}`];
     case 'set-path':
       return [`http-request set-path ${word(literal(action.value))}`];
     case 'format-header':
@@ -112,7 +129,7 @@ function rulesOf(action: Action, backend: Backend, config: ConfigFiles): readonl
     case 'require-https':
       return requireHttpsRules(action);
     case 'redirect':
-      return [redirect(action)];
+      return redirectRules(action);
     case 'redirect-to':
       return [`http-request redirect code ${action.status} location ${format(action.location)}`];
     case 'allow-origins':
@@ -171,12 +188,17 @@ function replacePrefix(prefix: string, value: string): string {
     : `http-request replace-path ${word(`^${from}(/.*)?$`)} ${word(`${to}\\1`)}`;
 }
 
-function redirect({ scheme, host, port, status }: Extract<Action, { kind: 'redirect' }>): string {
-  const origin = [
-    scheme ?? '%[var(txn.scheme)]',
-    '://',
-    host === undefined ? '%[var(txn.host)]' : literal(host),
-    port === undefined ? '' : `:${port}`,
-  ].join('');
-  return `http-request redirect code ${status} location ${word(`${origin}%[pathq]`)}`;
+function redirectRules(action: Extract<Action, { kind: 'redirect' }>): readonly string[] {
+  const { scheme, host, port, status, publishedPorts = [] } = action;
+  const origin = `${scheme}://${host === undefined ? '%[var(txn.host)]' : literal(host)}`;
+  const redirect = (to: number): string => {
+    const suffix = to === (scheme === 'https' ? 443 : 80) ? '' : `:${to}`;
+    return `http-request redirect code ${status} location ${word(`${origin}${suffix}%[pathq]`)}`;
+  };
+  return [
+    ...publishedPorts
+      .toReversed()
+      .map(({ requested, redirected }) => `${redirect(redirected)} if { var(txn.port) -m str ${requested} }`),
+    redirect(port),
+  ];
 }

@@ -6,6 +6,7 @@ export const digestOf = (text: string): string => sha256(text).toString('hex').s
 /** Derives a backend's name from its Service and its other distinguishing settings. */
 export function backendName(backend: Backend): string {
   const { service, ...rest } = backend;
+  if (rest.next !== undefined) return `before_${digestOf(JSON.stringify(rest))}`;
   const other = rest.external === undefined ? 'answer' : 'external';
   const start = service === undefined ? other : `${service.namespace}_${service.name}_${service.port}`;
   return `${start}_${digestOf(JSON.stringify(rest))}`;

@@ -116,7 +116,7 @@ describe('Proxy', () => {
     clock = new VirtualClock(1_000_000);
     proxy = new Proxy(
       { directory, ipv6: false, accessLog: false },
-      { clock, logger: silentLogger, runtimeApi: running.runtimeApi },
+      { clock, logger: silentLogger, runtimeApi: running.runtimeApi, checkConfig: running.checkConfig },
     );
   });
 

@@ -80,6 +80,54 @@ end
 
 core.register_filter("limit-body", BodyLimit, function(class) return class end)`;
 
+/**
+ * Aborts a response that is incomplete at its deadline. HAProxy's own timeouts only measure pauses. Each attempt starts
+ * the analysis of the response again. A filter can fail only at the end of a message, so it pretends that the end has
+ * come. An upgraded connection has no deadline.
+ */
+const deadline = `local Deadline = { id = "deadline", flags = filter.FLT_CFG_FL_HTX }
+Deadline.__index = Deadline
+
+-- HAProxy 3 loops until its watchdog kills it if a wake time stays in the past, and a filter cannot unset one.
+local never_ms = 1000000000
+
+local function now_ms()
+  local time = core.now()
+  return time.sec * 1000 + time.usec // 1000
+end
+
+function Deadline:new() return setmetatable({}, Deadline) end
+
+function Deadline:start_analyze() self.start_ms = now_ms() end
+
+function Deadline:end_analyze() filter.wake_time(never_ms) end
+
+function Deadline:http_end(txn, message)
+  if not message:is_resp() then self.start_ms = now_ms() return end
+  filter.wake_time(never_ms)
+  if not self.is_late then return end
+  message:unset_eom()
+  return filter.ERROR
+end
+
+function Deadline:http_headers(txn, message)
+  if not message:is_resp() or txn.f:status() == 101 then return end
+  self.end_ms = self.start_ms + txn:get_var("txn.deadline_ms")
+  filter.register_data_filter(self, message.channel)
+end
+
+function Deadline:http_payload(txn, message)
+  local remaining_ms = self.end_ms - now_ms()
+  filter.wake_time(remaining_ms > 0 and remaining_ms or 1000)
+  if remaining_ms > 0 or message:eom() then return end
+  self.is_late = true
+  -- HAProxy 3.0 to 3.2 forget the flags of an unused buffer. This write is too large to succeed, but counts as a use.
+  message:set((" "):rep(message:input() + 1024 * 1024))
+  message:set_eom()
+end
+
+core.register_filter("deadline", Deadline, function(class) return class end)`;
+
 /** Hashes are slow by design, so up to 1,000 correct passwords are remembered. */
 const checkPassword = `local alphabet = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
@@ -310,6 +358,7 @@ const parts = [
   normalizePath,
   limitRequests,
   limitBody,
+  deadline,
   checkPassword,
   checkRequest,
   fetchErrorPage,

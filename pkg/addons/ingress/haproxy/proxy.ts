@@ -21,6 +21,12 @@ export interface ProxyOptions extends Pick<RenderOptions, 'ipv6' | 'accessLog' |
 
 export interface ProxyDependencies extends ServiceDependencies {
   readonly runtimeApi: RuntimeApi;
+  /** Returns HAProxy's message if it rejects the file. */
+  readonly checkConfig: (file: string) => Promise<string | undefined>;
+}
+
+export function modelVersion(model: ProxyModel): string {
+  return createHash('sha256').update(JSON.stringify(model)).digest('hex').slice(0, 12);
 }
 
 const loadDeadlineMs = 10_000;
@@ -67,7 +73,7 @@ export class Proxy {
       grown ||= after.length > before.length;
       if (this.#slots.has(name)) commands.push(...slotCommands(name, before, after));
     }
-    const version = createHash('sha256').update(JSON.stringify(model)).digest('hex').slice(0, 12);
+    const version = modelVersion(model);
     if (this.#loaded?.version === version && !grown) {
       if (commands.length === 0) return 'unchanged';
       if (await this.#change(model, slots, commands, this.#loaded.id)) return 'endpoints';
@@ -79,6 +85,21 @@ export class Proxy {
     this.#slots = slots;
     this.#loaded = { version, id };
     return 'reloaded';
+  }
+
+  /** Returns HAProxy's message if it would reject this model. The running proxy is not affected. */
+  async check(model: ProxyModel): Promise<string | undefined> {
+    const id = `${modelVersion(model)}-check`;
+    const directory = path.join(this.#options.directory, id);
+    // HAProxy reads the options of a backend's servers only if it has one.
+    const withService = [...backendsOf(model)].filter(([, { service }]) => service !== undefined);
+    const slots = new Map(withService.map(([name]) => [name, [{ name: 'unused', server: undefined }]]));
+    try {
+      await writeFiles(directory, this.#render(model, slots, id));
+      return await this.#deps.checkConfig(path.join(directory, 'haproxy.cfg'));
+    } finally {
+      await rm(directory, { recursive: true, force: true });
+    }
   }
 
   #render(model: ProxyModel, slots: ReadonlyMap<string, readonly Slot[]>, id: string): Rendered {
@@ -121,11 +142,9 @@ export class Proxy {
     return responses;
   }
 
-  async #load({ files }: Rendered, id: string, signal: AbortSignal | undefined): Promise<void> {
+  async #load(rendered: Rendered, id: string, signal: AbortSignal | undefined): Promise<void> {
     const { directory } = this.#options;
-    await mkdir(path.join(directory, id), { recursive: true, mode: 0o700 });
-    for (const [name, text] of Object.entries(files))
-      await writeFile(path.join(directory, id, name), text, { mode: 0o600 });
+    await writeFiles(path.join(directory, id), rendered);
     const former = this.#loaded?.id;
     await this.#point(id);
     try {
@@ -179,6 +198,11 @@ export class Proxy {
   #request(socket: 'admin.sock' | 'master.sock', command: string): Promise<string> {
     return this.#deps.runtimeApi(path.join(this.#options.directory, socket), command);
   }
+}
+
+async function writeFiles(directory: string, { files }: Rendered): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  for (const [name, text] of Object.entries(files)) await writeFile(path.join(directory, name), text, { mode: 0o600 });
 }
 
 async function replaceFile(file: string, text: string): Promise<void> {

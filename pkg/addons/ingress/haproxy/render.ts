@@ -17,7 +17,7 @@ import {
 } from './route-table.ts';
 import type { Slot } from './server-slots.ts';
 import { argument, word } from './quoting.ts';
-import { variableRules } from './templates.ts';
+import { portRules, variableRules } from './templates.ts';
 
 export interface Rendered {
   /** Keyed by file name. `haproxy.cfg` refers to the other files under `directory`. */
@@ -57,7 +57,10 @@ export function backendsOf({ frontends }: ProxyModel): ReadonlyMap<string, Backe
 /** Returns a backend, and those to which it sends requests. */
 function withHelpers(backend: Backend): readonly Backend[] {
   const helpers = (backend.actions ?? []).map((action) => ('backend' in action ? action.backend : undefined));
-  return [backend, ...[backend.fallback, ...helpers].flatMap((helper) => (helper ? withHelpers(helper) : []))];
+  return [
+    backend,
+    ...[backend.fallback, backend.next, ...helpers].flatMap((helper) => (helper ? withHelpers(helper) : [])),
+  ];
 }
 
 const targetsOf = (targets: readonly Target[]): readonly Target[] => {
@@ -155,6 +158,7 @@ defaults
 }
 
 const gatewayRules: readonly string[] = [
+  ...portRules,
   'option forwardfor',
   'http-request set-header X-Forwarded-Proto %[var(txn.scheme)]',
   'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
@@ -189,8 +193,6 @@ function renderFrontend(frontend: Frontend, options: RenderOptions, config: Conf
     ...clientCaRules(frontend.ports, config),
     'http-request set-var(txn.scheme) str(http)',
     'http-request set-var(txn.scheme) str(https) if { ssl_fc }',
-    // Retrying these could repeat a side effect. Failed connection attempts are still retried.
-    'http-request disable-l7-retry if { method POST PATCH }',
     'http-request set-var(txn.host) req.hdr(host),field(1,:),lower',
     'http-request set-var(txn.path) path',
     ...(frontend.kind === 'ingress' ? ingressRules : gatewayRules),
@@ -311,14 +313,30 @@ function externalServer({ address, port }: Server, options: string, config: Conf
   return `server external ${word(`${address}:${port}`)}${options} resolvers dns resolve-prefer ipv4 init-addr none`;
 }
 
+const nextHeader = 'x-coxswain-backend';
+
+/** Sends the requests to another backend, through a frontend of the proxy. */
+function nextServer(next: Backend, options: string, config: ConfigFiles): readonly string[] {
+  const socket = config.socket('next');
+  config.sections.add(`frontend next
+  bind ${socket} mode 600
+  option dontlog-normal
+  http-request set-var(txn.host) req.hdr(host),field(1,:),lower
+  http-request set-var(txn.backend) req.hdr(${nextHeader})
+  http-request del-header ${nextHeader}
+  use_backend %[var(txn.backend)]`);
+  return [`http-request set-header ${nextHeader} ${backendName(next)}`, `server next ${socket}${options}`];
+}
+
 function renderBackend(name: string, backend: Backend, { slotsOf }: RenderOptions, config: ConfigFiles): string {
-  const { service, external } = backend;
+  const { service, external, next } = backend;
   const options = serverOptions(backend, config);
   return [
     `backend ${name}`,
     ...(service === undefined ? [] : [`# ${keyOfServicePort(service)}`]),
     ...backendRules(backend, config),
     ...(external === undefined ? [] : [externalServer(external, options, config)]),
+    ...(next === undefined ? [] : nextServer(next, options, config)),
     ...slotsOf(name).map(({ name: slot, server }) =>
       server === undefined
         ? `server ${slot} 127.0.0.1:1${options} disabled`

@@ -25,13 +25,18 @@ const samples: Readonly<Record<Variable, string>> = {
 
 const fieldSamples = { header: 'req.fhdr', cookie: 'req.cook', parameter: 'url_param' } as const;
 
-/** The rules of a frontend that set the variables of templates. The port is the one that the client has used. */
-export const variableRules: readonly string[] = [
-  'http-request set-var(txn.client) src,regsub(^::ffff:,)',
+/** The rules of a frontend that find the port that the client has used. */
+export const portRules: readonly string[] = [
   'http-request set-var(txn.port) str(80)',
   'http-request set-var(txn.port) str(443) if { ssl_fc }',
   "acl has-port req.hdr(host) -m reg ':[0-9]+$'",
   'http-request set-var(txn.port) req.hdr(host),field(-1,:) if has-port',
+];
+
+/** The rules of a frontend that set the variables of templates. */
+export const variableRules: readonly string[] = [
+  ...portRules,
+  'http-request set-var(txn.client) src,regsub(^::ffff:,)',
   'http-request set-var-fmt(txn.port_suffix) :%[var(txn.port)] if has-port',
   'http-request set-var-fmt(txn.search) ?%[query] if { query -m len gt 0 }',
   'http-request set-var(txn.request_id) req.fhdr(x-request-id)',

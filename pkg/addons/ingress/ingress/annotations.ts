@@ -76,16 +76,23 @@ export function readAnnotations(ingress: Ingress): IngressSettings {
   return settings;
 }
 
+/** Makes an Ingress respond with 503, whatever its annotations say. */
+export function rejectIngress(ingress: Ingress, rejection: string): void {
+  cache.set(ingress, rejectedSettings(ingress, rejection));
+}
+
+/** A rejected Ingress keeps its hosts and paths, so that their requests do not reach another one. */
+function rejectedSettings(ingress: Ingress, rejection: string): IngressSettings {
+  const values = nginxAnnotations(ingress.metadata.annotations ?? {});
+  const routing = [...values].filter(([name]) => ['use-regex', 'canary', 'server-alias'].includes(name));
+  return { ...read(ingress, new Map(routing)), values, rejection };
+}
+
 function readOrReject(ingress: Ingress): IngressSettings {
   const { annotations = {} } = ingress.metadata;
   const values = nginxAnnotations(annotations);
-  // A rejected Ingress keeps its hosts and paths, so that their requests do not reach another one.
-  const rejected = (rejection: string): IngressSettings => {
-    const routing = [...values].filter(([name]) => ['use-regex', 'canary', 'server-alias'].includes(name));
-    return { ...read(ingress, new Map(routing)), values, rejection };
-  };
   if (annotations[traefikMiddlewares] && !asksForNginx(ingress)) {
-    return rejected(`annotation ${traefikMiddlewares}: it needs Traefik`);
+    return rejectedSettings(ingress, `annotation ${traefikMiddlewares}: it needs Traefik`);
   }
   try {
     const unsupported = rejectedAnnotation(values);
@@ -93,7 +100,7 @@ function readOrReject(ingress: Ingress): IngressSettings {
     return read(ingress, values);
   } catch (err) {
     if (!(err instanceof InvalidAnnotation)) throw err;
-    return rejected(err.message);
+    return rejectedSettings(ingress, err.message);
   }
 }
 

@@ -35,6 +35,7 @@ import {
   tcpRoutes,
   tlsRoutes,
 } from '../gateway/types.ts';
+import { checkWithHaproxy } from '../haproxy/check-config.ts';
 import { callRuntimeApi } from '../haproxy/runtime-api.ts';
 import { Proxy } from '../haproxy/proxy.ts';
 import { IngressController } from '../ingress-controller.ts';
@@ -131,7 +132,7 @@ export class EdgeRig {
         others: [gatewayApi],
         proxy: new Proxy(
           { directory: this.#directory, ipv6: false, accessLog: false },
-          { ...this.#deps, runtimeApi: callRuntimeApi },
+          { ...this.#deps, runtimeApi: callRuntimeApi, checkConfig: checkWithHaproxy },
         ),
         events: new EventRecorder(this.#client, { component: 'ingress-controller' }, this.#deps),
         makeCertificate: async () => {

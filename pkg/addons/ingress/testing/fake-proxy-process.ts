@@ -6,6 +6,7 @@ import type { RuntimeApi } from '../haproxy/proxy.ts';
 export class FakeProxyProcess {
   readonly commands: string[] = [];
   reloads = 0;
+  checks = 0;
   /** Rejects subsequent configurations. */
   rejectsConfig = false;
   readonly #directory: string;
@@ -14,6 +15,11 @@ export class FakeProxyProcess {
   constructor(directory: string) {
     this.#directory = directory;
   }
+
+  readonly checkConfig = (): Promise<undefined> => {
+    this.checks++;
+    return Promise.resolve(undefined);
+  };
 
   readonly runtimeApi: RuntimeApi = (socket, command) => {
     if (path.basename(socket) === 'admin.sock') {

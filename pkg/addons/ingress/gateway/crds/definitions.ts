@@ -5,10 +5,10 @@ import { grpcRouteSchema, httpRouteSchema, portRouteSchema, tlsRouteSchema } fro
 import { gatewayGroupName, object, type Schema } from './schema-parts.ts';
 
 /** The release of the Gateway API whose standard channel these definitions follow. */
-export const bundleVersion = 'v1.6.1';
+export const bundleVersion = 'v1.7.1';
 export const versionAnnotation = `${gatewayGroupName}/bundle-version`;
 export const channelAnnotation = `${gatewayGroupName}/channel`;
-const approval = 'https://github.com/kubernetes-sigs/gateway-api/pull/4530';
+const approval = 'https://github.com/kubernetes-sigs/gateway-api/pull/5371';
 
 type Column = readonly [name: string, jsonPath: string, priority?: number];
 

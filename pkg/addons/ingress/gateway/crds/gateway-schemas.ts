@@ -28,7 +28,7 @@ import {
 export const gatewayClassSchema = {
   spec: object(
     {
-      controllerName: withRules(controllerName, ['self == oldSelf', 'Value is immutable']),
+      controllerName: withRules(controllerName, ['self == oldSelf', 'field is immutable']),
       description: text(64),
       parametersRef: object({ group, kind, name, namespace }, ['group', 'kind', 'name']),
     },

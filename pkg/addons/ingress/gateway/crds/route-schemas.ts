@@ -194,6 +194,12 @@ const timeouts = withRules(object({ backendRequest: duration, request: duration 
   'backendRequest timeout cannot be longer than request timeout',
 ]);
 
+const retry = object({
+  attempts: { type: 'integer', minimum: 0, default: 1 },
+  backoff: duration,
+  codes: { type: 'array', items: { type: 'integer', minimum: 400, maximum: 599 }, 'x-kubernetes-list-type': 'set' },
+});
+
 /** A prefix can be replaced only if the rule has exactly one prefix match. */
 function prefixRules(field: string, type: string, when: string): readonly Rule[] {
   const onePrefix =
@@ -221,6 +227,7 @@ const httpRule = withRules(
     filters: httpFilterList,
     matches: list(httpMatch, 64, { default: [{ path: everyPath }] }),
     name: sectionName,
+    retry,
     timeouts,
   }),
   [
@@ -246,6 +253,11 @@ function matchesBelowMax(): Rule {
   ];
 }
 
+const distinctNames: Rule = [
+  'self.all(a, !has(a.name) || self.filter(b, has(b.name) && b.name == a.name).size() == 1)',
+  'Rule name must be unique within the route',
+];
+
 const routeFields = { hostnames: list(hostname, 16), parentRefs };
 
 export const httpRouteSchema = {
@@ -254,6 +266,7 @@ export const httpRouteSchema = {
     rules: withRules(
       list(httpRule, rulesMax, { minItems: 1, default: [{ matches: [{ path: everyPath }] }] }),
       matchesBelowMax(),
+      distinctNames,
     ),
   }),
   status: routeStatus,
@@ -285,7 +298,7 @@ const grpcRule = object({
 });
 
 export const grpcRouteSchema = {
-  spec: object({ ...routeFields, rules: withRules(list(grpcRule, rulesMax), matchesBelowMax()) }),
+  spec: object({ ...routeFields, rules: withRules(list(grpcRule, rulesMax), matchesBelowMax(), distinctNames) }),
   status: routeStatus,
 };
 
