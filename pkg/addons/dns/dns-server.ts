@@ -13,6 +13,7 @@ import type { Responder } from './server/responder.ts';
 import { DnsMetrics } from './server/dns-metrics.ts';
 import { followHostsFile } from './server/hosts-file.ts';
 import { HttpEndpoints } from './server/http-endpoints.ts';
+import { resolveUpstreams } from './server/resolve-upstreams.ts';
 import { Sockets } from './server/sockets.ts';
 import { Zones } from './server/zones.ts';
 
@@ -68,7 +69,7 @@ export class DnsServer implements Runnable {
     const link = linkSignal(signal);
     try {
       const corefile = this.#deps.load();
-      await this.#start(corefile.parse(), corefile.fingerprint, link.signal);
+      await this.#start(await Promise.all(corefile.parse().map(resolveUpstreams)), corefile.fingerprint, link.signal);
       await Promise.race([this.#follow(link.signal), failed]);
       this.#stopping = true;
       const lameduckMs = Math.max(0, ...(this.#running?.configs ?? []).map(({ health }) => health?.lameduckMs ?? 0));
@@ -127,7 +128,7 @@ export class DnsServer implements Runnable {
         const corefile = this.#deps.load();
         if (corefile.fingerprint === seen) continue;
         seen = corefile.fingerprint;
-        const configs = corefile.parse();
+        const configs = await Promise.all(corefile.parse().map(resolveUpstreams));
         await this.#apply(configs, corefile.fingerprint);
         await this.#http.change(configs);
         logger.info({}, 'reloaded the Corefile');

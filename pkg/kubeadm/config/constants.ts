@@ -58,8 +58,8 @@ export const componentImage = (version: KubernetesVersion): string =>
   `docker.io/library/coxswain:${gitVersionOf(version)}${buildSuffix}`;
 /** The control plane image with HAProxy added. */
 export const ingressImage = `docker.io/library/coxswain-ingress:${unversionedImageTag}${buildSuffix}`;
-/** Our DNS server, tagged as the CoreDNS image that this Kubernetes version installs. */
-export const dnsImage = `registry.k8s.io/coredns/coredns:v1.14.2${buildSuffix}`;
+/** Our DNS server, tagged as the release of CoreDNS whose behavior it has. */
+export const dnsImage = `registry.k8s.io/coredns/coredns:v1.14.7${buildSuffix}`;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
 export const defaultNodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
 export const adminGroup = 'kubeadm:cluster-admins';

@@ -147,7 +147,7 @@ test("upstream's binaries start with the same flags", () => {
 test('images keep their names in another repository', () => {
   expect(allImages(configured().cluster)).toEqual([
     'docker.io/library/coxswain:v1.38.0',
-    'registry.k8s.io/coredns/coredns:v1.14.2',
+    'registry.k8s.io/coredns/coredns:v1.14.7',
     'registry.k8s.io/pause:3.10.1',
   ]);
   expect(allImages(configured('imageRepository: reg.example/k8s\ndns: {imageTag: v1}\n').cluster)).toEqual([

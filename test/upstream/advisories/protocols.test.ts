@@ -52,7 +52,8 @@ test('DNS: a response cached with the CD bit is not served to queries without it
   const requested: boolean[] = [];
   const keep = { entriesMax: 10, ttlMin: 5, ttlMax: 30, disabled: [] };
   const options = { zones: [''], success: keep, denial: keep, failureMs: 0, staleMs: 0, keepTtl: false };
-  const plugin = cachePlugin({ ...options, staleMode: 'verify' }, new VirtualClock(), {
+  const stale = { staleMode: 'verify', staleVerifyMs: 0, staleTtl: 0, staleRecheckMs: 0 } as const;
+  const plugin = cachePlugin({ ...options, ...stale }, new VirtualClock(), {
     count: () => undefined,
     followSize: () => undefined,
   });

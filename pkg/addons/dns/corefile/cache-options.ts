@@ -22,6 +22,12 @@ export interface CacheOptions {
    * refresh fails.
    */
   readonly staleMode: 'immediate' | 'verify';
+  /** How long `verify` waits for the refresh; 0: until it ends. */
+  readonly staleVerifyMs: number;
+  /** The TTL of an expired answer. */
+  readonly staleTtl: number;
+  /** Time after a failed refresh in which an expired answer is served without another; 0: none. */
+  readonly staleRecheckMs: number;
   readonly keepTtl: boolean;
 }
 
@@ -29,6 +35,20 @@ const entriesMax = 9984;
 const ttlMin = 5;
 const dayMax = 86_400;
 const failureMsMax = 300_000;
+
+function staleOptions(option: Line): Partial<CacheOptions> {
+  const staleMode = option.args[1]?.toLowerCase() ?? 'immediate';
+  const form = 'serve_stale [DURATION [immediate|verify [VERIFY_TIMEOUT] [TTL [FAILURE_RECHECK]]]]';
+  const [time = '1h', mode, ...rest] = argumentsOf(option, 0, staleMode === 'verify' ? 5 : 4, form);
+  if (staleMode !== 'verify' && staleMode !== 'immediate') {
+    throw new CorefileError(option, `"serve_stale ${time} ${mode}": the mode must be immediate or verify`);
+  }
+  const durations = rest.map((text) => durationArgument(option, text));
+  const [staleVerifyMs = 0, ttlMs = 0, staleRecheckMs = 0] = staleMode === 'verify' ? durations : [0, ...durations];
+  if (ttlMs % 1000 !== 0) throw new CorefileError(option, 'the TTL of stale answers must be a whole number of seconds');
+  if (staleRecheckMs > failureMsMax) throw new CorefileError(option, 'a failure must be checked again within 5m');
+  return { staleMs: durationArgument(option, time), staleMode, staleVerifyMs, staleTtl: ttlMs / 1000, staleRecheckMs };
+}
 
 export function cacheOptions(line: Line, blockZones: readonly string[]): CacheOptions {
   const [first] = line.args;
@@ -40,6 +60,9 @@ export function cacheOptions(line: Line, blockZones: readonly string[]): CacheOp
     failureMs: 5000,
     staleMs: 0,
     staleMode: 'immediate',
+    staleVerifyMs: 0,
+    staleTtl: 0,
+    staleRecheckMs: 0,
     keepTtl: false,
   };
   const keep = (kind: 'success' | 'denial', change: Partial<KeepOptions>): void => {
@@ -70,10 +93,7 @@ export function cacheOptions(line: Line, blockZones: readonly string[]): CacheOp
       options = { ...options, failureMs };
     },
     serve_stale: (option) => {
-      const [time = '1h', mode = 'immediate'] = argumentsOf(option, 0, 2, 'serve_stale [DURATION [immediate|verify]]');
-      if (mode !== 'verify' && mode !== 'immediate')
-        throw new CorefileError(option, `"serve_stale ${time} ${mode}": the mode must be immediate or verify`);
-      options = { ...options, staleMs: durationArgument(option, time), staleMode: mode };
+      options = { ...options, ...staleOptions(option) };
     },
     keepttl: (option) => {
       noArguments(option);

@@ -1,11 +1,15 @@
 import { parseIp } from '../../../base/ip-address.ts';
+import { rcodes } from '../message.ts';
 import { argumentsOf, durationArgument, noArguments, numberArgument, readBlockOptions, zoneList } from './arguments.ts';
 import type { Line } from './blocks.ts';
 import { CorefileError } from './corefile-error.ts';
 
 export interface Upstream {
+  /** A host name is replaced with its addresses before the configuration takes effect. */
   readonly address: string;
   readonly port: number;
+  /** The source address of queries. */
+  readonly localAddress?: string;
 }
 
 export interface ForwardOptions {
@@ -21,6 +25,12 @@ export interface ForwardOptions {
   /** 0: no limit. */
   readonly concurrentMax: number;
   readonly readTimeoutMs: number;
+  /** The servers that resolve the host names of `to`. If empty, the system's resolver does. */
+  readonly resolvers: readonly Upstream[];
+  /** Response codes after which the next upstream is tried. */
+  readonly failover: readonly string[];
+  /** Response codes, and NODATA, after which the query goes to the next `forward`. */
+  readonly next: readonly string[];
 }
 
 const upstreamsMax = 15;
@@ -32,6 +42,9 @@ const defaults = {
   checkEveryMs: 500,
   concurrentMax: 0,
   readTimeoutMs: 2000,
+  resolvers: [],
+  failover: [],
+  next: [],
 } as const;
 
 /**
@@ -82,8 +95,45 @@ export function forwardOptions(
       set({ checkEveryMs: durationArgument(option, argumentsOf(option, 1, 1, 'health_check DURATION')[0] ?? '') }),
     read_timeout: (option) =>
       set({ readTimeoutMs: durationArgument(option, argumentsOf(option, 1, 1, 'read_timeout DURATION')[0] ?? '') }),
+    resolver: (option) => set({ resolvers: resolverAddresses(option) }),
+    source_address: (option) => {
+      const [localAddress = ''] = argumentsOf(option, 1, 1, 'source_address IP');
+      if (parseIp(localAddress) === undefined)
+        throw new CorefileError(option, `"${localAddress}" is not an IP address`);
+      set({ to: to.map((upstream) => ({ ...upstream, localAddress })) });
+    },
+    failover: (option) => {
+      const codes = responseCodes(option);
+      if (codes.includes('NOERROR')) throw new CorefileError(option, 'NOERROR cannot cause a failover');
+      set({ failover: [...options.failover, ...codes] });
+    },
+    next: (option) => set({ next: [...options.next, ...responseCodes(option)] }),
+    next_on_nodata: (option) => {
+      noArguments(option);
+      set({ next: [...options.next, 'NODATA'] });
+    },
+    // Each query has a connection of its own, which meets these limits of reused ones.
+    expire: (option) => durationArgument(option, argumentsOf(option, 1, 1, 'expire DURATION')[0] ?? ''),
+    max_age: (option) => durationArgument(option, argumentsOf(option, 1, 1, 'max_age DURATION')[0] ?? ''),
+    max_idle_conns: (option) =>
+      numberArgument(option, argumentsOf(option, 1, 1, 'max_idle_conns NUMBER')[0] ?? '', 0, 1_000_000),
   });
   return options;
+}
+
+function responseCodes(option: Line): readonly string[] {
+  return argumentsOf(option, 1, Infinity, `${option.name} RCODE...`).map((text) => {
+    if (Object.hasOwn(rcodes, text.toUpperCase())) return text.toUpperCase();
+    throw new CorefileError(option, `"${text}" is not one of ${Object.keys(rcodes).join(', ')}`);
+  });
+}
+
+function resolverAddresses(option: Line): readonly Upstream[] {
+  return argumentsOf(option, 1, Infinity, 'resolver IP[:PORT]...').map((text) => {
+    const resolver = hostAndPort(text);
+    if (resolver !== undefined && parseIp(resolver.address) !== undefined) return resolver;
+    throw new CorefileError(option, `"${text}" is not an IP address with an optional port`);
+  });
 }
 
 function upstreamsOf(
@@ -98,23 +148,22 @@ function upstreamsOf(
       `${target}: forwarding over ${scheme} is not supported; use the address of a resolver for plain DNS`,
     );
   const text = target.replace(/^dns:\/\//, '');
-  const address = addressAndPort(text);
-  if (address !== undefined) return [address];
+  const host = hostAndPort(text);
+  if (host !== undefined && parseIp(host.address) !== undefined) return [host];
   const servers = readNameservers(text);
-  if (servers === undefined)
-    throw new CorefileError(
-      line,
-      `"${target}" is neither an address nor a file with name servers; host names of resolvers are not supported`,
-    );
+  if (servers === undefined) {
+    if (host !== undefined && /^[\w.-]+$/.test(host.address)) return [host];
+    throw new CorefileError(line, `"${target}" is not an address, a host name or a file with name servers`);
+  }
   return servers
     .map((server) => ({ address: server.replace(/%.*$/, ''), port: defaultPort }))
     .filter(({ address: found }) => parseIp(found) !== undefined);
 }
 
-function addressAndPort(text: string): Upstream | undefined {
+function hostAndPort(text: string): Upstream | undefined {
   if (parseIp(text) !== undefined) return { address: text, port: defaultPort };
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const address = bracketed ?? plain ?? '';
   const number = port === undefined ? defaultPort : Number(port);
-  return parseIp(address) === undefined || number < 1 || number > 65_535 ? undefined : { address, port: number };
+  return address === '' || number < 1 || number > 65_535 ? undefined : { address, port: number };
 }

@@ -19,6 +19,8 @@ export interface HostsOptions {
   /** Interval at which the file is reread; 0: it is read once. */
   readonly reloadMs: number;
   readonly fallthrough: readonly string[];
+  /** Whether `fallthrough` also applies to a known name, for the types that a hosts file cannot have. */
+  readonly fallsThroughOtherTypes: boolean;
 }
 
 const defaults = { file: '/etc/hosts', ttl: 3600, reloadMs: 5000 } as const;
@@ -33,6 +35,7 @@ export function hostsOptions(line: Line, blockZones: readonly string[]): HostsOp
     reverse: true,
     reloadMs: defaults.reloadMs,
     fallthrough: [],
+    fallsThroughOtherTypes: false,
   };
   const set = (change: Partial<HostsOptions>): void => {
     options = { ...options, ...change };
@@ -58,8 +61,15 @@ export function hostsOptions(line: Line, blockZones: readonly string[]): HostsOp
       reload: (option) =>
         set({ reloadMs: durationArgument(option, argumentsOf(option, 1, 1, 'reload DURATION')[0] ?? '') }),
       fallthrough: (option) => set({ fallthrough: zoneList(option, option.args, ['']) }),
+      fallthrough_unsupported: (option) => {
+        noArguments(option);
+        set({ fallsThroughOtherTypes: true });
+      },
     },
   );
+  if (options.fallsThroughOtherTypes && options.fallthrough.length === 0) {
+    throw new CorefileError(line, 'fallthrough_unsupported needs the option fallthrough');
+  }
   return options;
 }
 

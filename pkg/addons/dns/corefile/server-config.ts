@@ -185,6 +185,10 @@ export function serverConfigs(blocks: readonly Block[], options: ConfigOptions):
       seen.add(line.name);
       config = { ...config, ...read(line, config, options) };
     }
+    // The option `next` leads only to another `forward`.
+    const lastForward = config.forward.at(-1);
+    if (lastForward !== undefined)
+      config = { ...config, forward: config.forward.with(-1, { ...lastForward, next: [] }) };
     for (const { zone, port } of listen) {
       const key = `${zone}:${port} ${config.bind.join(' ')}`;
       const other = taken.get(key);

@@ -12,6 +12,8 @@ interface Entry {
   readonly reply: Reply;
   readonly storedMs: number;
   readonly expiresMs: number;
+  /** No refresh of the expired entry starts before this time. */
+  recheckMs?: number;
 }
 
 /** A hit with or without records, or a miss. */
@@ -56,13 +58,18 @@ export function cachePlugin(options: CacheOptions, clock: Clock, metrics: CacheM
     }
     metrics.count('miss');
     if (found === undefined) return mapReply(fetch(), (reply) => withQuestionCase(reply, query));
-    const fresh = fetch();
-    if (options.staleMode === 'immediate') {
-      // The refresh runs in the background; its failure does not matter, because the stale answer is served.
-      if (fresh instanceof Promise) fresh.catch(() => undefined);
-      return withQuestionCase(found.reply, query);
-    }
-    return mapReply(fresh, (reply) => withQuestionCase(reply.rcode === 'SERVFAIL' ? found.reply : reply, query));
+    const stale = withQuestionCase(found.reply, query);
+    if (!cache.startRefresh(key)) return stale;
+    const fresh = mapReply(fetch(), (reply) => (reply.rcode === 'SERVFAIL' ? stale : withQuestionCase(reply, query)));
+    if (!(fresh instanceof Promise)) return options.staleMode === 'verify' ? fresh : stale;
+    // The refresh continues in the background. Its failure does not matter, because the stale answer is served.
+    const verified = fresh.catch(() => stale);
+    if (options.staleMode === 'immediate') return stale;
+    if (options.staleVerifyMs === 0) return verified;
+    return new Promise((resolve) => {
+      const timer = clock.after(options.staleVerifyMs, () => resolve(stale));
+      void verified.then(resolve).finally(() => timer.cancel());
+    });
   };
 }
 
@@ -102,10 +109,22 @@ class AnswerCache {
       const entry = entries.get(key);
       if (entry === undefined) continue;
       if (nowMs < entry.expiresMs) return { reply: this.#aged(entry, nowMs), stale: false };
-      if (nowMs < entry.expiresMs + this.#options.staleMs) return { reply: withTtl(entry.reply, () => 0), stale: true };
+      if (nowMs < entry.expiresMs + this.#options.staleMs)
+        return { reply: withTtl(entry.reply, () => this.#options.staleTtl), stale: true };
       entries.delete(key);
     }
     return undefined;
+  }
+
+  /** Returns false if an expired entry's last refresh is too recent. One that succeeds replaces the entry. */
+  startRefresh(key: string): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    const { success, denial } = this.#entries.value;
+    const entry = success.get(key) ?? denial.get(key);
+    if (entry === undefined) return true;
+    if (nowMs < (entry.recheckMs ?? -Infinity)) return false;
+    entry.recheckMs = nowMs + this.#options.staleRecheckMs;
+    return true;
   }
 
   keep(key: string, query: Query, reply: Reply): Reply {
@@ -148,7 +167,7 @@ function kindOf({ rcode, answers, authorities, truncated }: Reply): Kind | undef
   if (truncated === true) return undefined;
   if (rcode === 'SERVFAIL' || rcode === 'NOTIMP') return 'failure';
   if (rcode !== 'NOERROR' && rcode !== 'NXDOMAIN') return undefined;
-  if (answers.length > 0) return 'success';
+  if (answers.length > 0) return rcode === 'NOERROR' ? 'success' : undefined;
   // A negative answer without an SOA record has no TTL and must not be cached (RFC 2308).
   return authorities.some((record) => record.type === 'SOA') ? 'denial' : undefined;
 }

@@ -16,7 +16,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { randomInt, type Random } from '../../../base/random.ts';
 import type { ForwardOptions, Upstream } from '../corefile/forward-options.ts';
 import { udpBytesMax } from '../codec/encode.ts';
-import { failedReply, rcodes, type DnsRecord, type Query, type Rcode, type Reply } from '../message.ts';
+import { failedReply, rcodes, type DnsRecord, type Query, type Rcode, type Reply, type Resolve } from '../message.ts';
 import { isInZone } from '../names.ts';
 import type { Plugin } from './plugin.ts';
 import { UpstreamHealth } from './upstream-health.ts';
@@ -78,30 +78,36 @@ export class Forwarder {
       return failedReply('SERVFAIL');
     }
     this.#inFlight++;
-    return this.#request(query).finally(() => {
+    return this.#request(query, next).finally(() => {
       this.#inFlight--;
     });
   };
 
-  async #request(query: Query): Promise<Reply> {
+  async #request(query: Query, next: Resolve): Promise<Reply> {
     const { clock, reportFailure } = this.#deps;
     const startMs = clock.monotonicMs();
     let cause = 'no upstream available';
+    let reply: Reply | undefined;
     for (const upstream of this.#health.order()) {
       const timeoutMs = Math.min(this.#options.readTimeoutMs, startMs + queryMs - clock.monotonicMs());
       if (timeoutMs <= 0) break;
       try {
-        const reply = await this.#exchange(upstream, query, timeoutMs);
+        reply = await this.#exchange(upstream, query, timeoutMs);
         this.#health.succeeded(upstream);
-        return reply;
+        if (!this.#options.failover.includes(reply.rcode)) break;
       } catch (err) {
         cause = `${upstream.address}:${upstream.port}: ${errorMessage(err)}`;
         if (this.#deps.signal.aborted) break;
         if (this.#health.failed(upstream) && this.#options.failsMax > 0) void this.#checkUntilHealthy(upstream);
       }
     }
-    reportFailure(query, cause);
-    return failedReply('SERVFAIL');
+    if (reply === undefined) {
+      reportFailure(query, cause);
+      return failedReply('SERVFAIL');
+    }
+    const isNoData = reply.rcode === 'NOERROR' && reply.answers.length === 0;
+    const isPassedOn = this.#options.next.some((code) => code === reply.rcode || (code === 'NODATA' && isNoData));
+    return isPassedOn ? next(query) : reply;
   }
 
   async #exchange(upstream: Upstream, query: Query, timeoutMs: number): Promise<Reply> {

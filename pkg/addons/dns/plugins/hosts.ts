@@ -33,7 +33,7 @@ export class HostsTable {
     for (const { address, names } of all) {
       for (const name of names) {
         this.#byName.set(name, [...(this.#byName.get(name) ?? []), address]);
-        this.#byAddress.set(address, [...(this.#byAddress.get(address) ?? []), name]);
+        if (!name.startsWith('*.')) this.#byAddress.set(address, [...(this.#byAddress.get(address) ?? []), name]);
       }
     }
     this.#token.valid = false;
@@ -44,11 +44,20 @@ export class HostsTable {
     return this.#token;
   }
 
+  /** A wildcard stands for one label. It applies to each address family for which the name has no entry of its own. */
+  #addressesOf(name: string): readonly string[] | undefined {
+    const exact = this.#byName.get(name);
+    const wildcard = this.#byName.get(name.replace(/^[^.]+\./, '*.'));
+    if (exact === undefined || wildcard === undefined) return exact ?? wildcard;
+    const families = new Set(exact.map((address) => address.includes(':')));
+    return [...exact, ...wildcard.filter((address) => !families.has(address.includes(':')))];
+  }
+
   answer({ name, question }: Query): Reply | undefined {
     const { ttl, reverse } = this.#options;
     const address = reverse ? reversedAddress(name) : undefined;
     const pointers = address === undefined ? undefined : this.#byAddress.get(canonicalIp(address) ?? address);
-    const addresses = this.#byName.get(name);
+    const addresses = this.#addressesOf(name);
     if (pointers === undefined && addresses === undefined) return undefined;
     const records: readonly DnsRecord[] =
       pointers !== undefined
@@ -66,10 +75,12 @@ export function hostsPlugin(options: HostsOptions, table: HostsTable): Plugin {
   return (next) => (query) => {
     const inZones = options.zones.some((zone) => isInZone(query.name, zone));
     if (!inZones && query.question.type !== 'PTR') return next(query);
+    const { type } = query.question;
+    const fallsThrough = options.fallthrough.some((zone) => isInZone(query.name, zone));
+    if (fallsThrough && options.fallsThroughOtherTypes && !['A', 'AAAA', 'PTR'].includes(type)) return next(query);
     const reply = table.answer(query);
     if (reply !== undefined) return reply;
-    if (query.question.type === 'PTR' || options.fallthrough.some((zone) => isInZone(query.name, zone)))
-      return next(query);
+    if (type === 'PTR' || fallsThrough) return next(query);
     // Without an SOA record for a zone the name cannot be reported as missing. Upstream answers SERVFAIL, too.
     return failedReply('SERVFAIL');
   };

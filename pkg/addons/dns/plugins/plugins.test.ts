@@ -7,6 +7,7 @@ import { serverConfigs, type ServerConfig } from '../corefile/server-config.ts';
 import { failedReply, type DnsRecord, type Query, type Reply } from '../message.ts';
 import { cachePlugin } from './cache.ts';
 import { Forwarder, type QueryUpstream } from './forward.ts';
+import { hostsPlugin, HostsTable } from './hosts.ts';
 import { LoopCheck } from './loop.ts';
 import { rewritePlugin } from './rewrite.ts';
 
@@ -103,6 +104,54 @@ describe('cache', () => {
     expect(resolve(query('a.example'))).toMatchObject({ rcode: 'NOERROR', answers: [{ ttl: 0 }] });
     clock.advance(3_600_000);
     expect(resolve(query('a.example'))).toMatchObject({ rcode: 'SERVFAIL' });
+  });
+
+  test('limits the wait for a refresh, gives the stale answer its TTL, and pauses after a failure', async () => {
+    const pending = Promise.withResolvers<Reply>();
+    let requested = 0;
+    const plugin = cachePlugin(config('cache {\nserve_stale 1h verify 100ms 30s 1m\n}').cache as never, clock, metrics);
+    const resolve = plugin(() => (requested++ === 0 ? found('a.example', 5) : pending.promise));
+    void resolve(query('a.example'));
+    clock.advance(10_000);
+    const reply = resolve(query('a.example'));
+    clock.advance(100);
+    expect(await reply).toMatchObject({ rcode: 'NOERROR', answers: [{ ttl: 30 }] });
+    pending.resolve(failedReply('SERVFAIL'));
+    await clock.advanceAsync(30_000);
+    await resolve(query('a.example'));
+    expect(requested).toBe(2);
+    clock.advance(30_000);
+    await resolve(query('a.example'));
+    expect(requested).toBe(3);
+  });
+});
+
+describe('hosts', () => {
+  const rows = '192.0.2.10 *.shop.test\n2001:db8::1 *.shop.test\n192.0.2.11 www.shop.test';
+  const ask = (lines: string, name: string, type = 'A'): unknown => {
+    const options = config(`hosts {\n${rows}\n${lines}\n}`).hosts as NonNullable<ServerConfig['hosts']>;
+    const reply = hostsPlugin(options, new HostsTable(options))(() => failedReply('REFUSED'))(
+      query(name, type),
+    ) as Reply;
+    return reply.rcode === 'NOERROR' ? reply.answers.map(({ data }) => data) : reply.rcode;
+  };
+
+  test.each([
+    ['cart.shop.test', 'A', ['192.0.2.10']],
+    ['www.shop.test', 'A', ['192.0.2.11']],
+    ['www.shop.test', 'AAAA', ['2001:db8::1']],
+    ['cart.shop.test', 'TXT', []],
+    ['shop.test', 'A', 'REFUSED'],
+    ['a.cart.shop.test', 'A', 'REFUSED'],
+    ['10.2.0.192.in-addr.arpa', 'PTR', 'REFUSED'],
+  ])('a wildcard stands for one label: %s %s', (name, type, expected) => {
+    expect(ask('fallthrough', name, type)).toEqual(expected);
+  });
+
+  test('fallthrough_unsupported passes on the other types of a known name', () => {
+    expect(ask('fallthrough\nfallthrough_unsupported', 'www.shop.test', 'TXT')).toBe('REFUSED');
+    expect(ask('fallthrough\nfallthrough_unsupported', 'www.shop.test')).toEqual(['192.0.2.11']);
+    expect(() => ask('fallthrough_unsupported', 'www.shop.test')).toThrow('needs the option fallthrough');
   });
 });
 

@@ -75,7 +75,7 @@ type Send = (
   fail: (err: Error) => void,
 ) => OpenExchange;
 
-const overUdp: Send = ({ address, port }, message, accept, fail) => {
+const overUdp: Send = ({ address, port, localAddress }, message, accept, fail) => {
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
   let state: 'connecting' | 'connected' | 'closed' = 'connecting';
   socket.on('message', accept);
@@ -88,6 +88,7 @@ const overUdp: Send = ({ address, port }, message, accept, fail) => {
     state = 'connected';
     socket.send(message);
   });
+  if (localAddress !== undefined) socket.bind(0, localAddress);
   // A connected socket receives only messages from this address, and errors when the port is closed.
   socket.connect(port, address);
   return {
@@ -101,8 +102,8 @@ const overUdp: Send = ({ address, port }, message, accept, fail) => {
   };
 };
 
-const overTcp: Send = ({ address, port }, message, accept, fail) => {
-  const socket = connect({ host: address, port, noDelay: true });
+const overTcp: Send = ({ address, port, localAddress }, message, accept, fail) => {
+  const socket = connect({ host: address, port, noDelay: true, ...(localAddress !== undefined && { localAddress }) });
   let received: Buffer = Buffer.alloc(0);
   const length = Buffer.alloc(2);
   length.writeUInt16BE(message.length);
