@@ -32,7 +32,10 @@ import type { Sliced } from '../../base/work.ts';
 
 /** The versions of one kind. */
 export interface Versions {
-  /** Returns undefined for a version that is no longer served; managers lose their fields in it. */
+  /**
+   * Returns undefined for a version that Kubernetes has removed; managers lose their fields in it. Throws ApplyError for
+   * a version that a CRD lacks.
+   */
   readonly shape: (apiVersion: string) => Shape | undefined;
   /** Converts an object to another version that has a shape. Throws ApplyError if it cannot. */
   readonly convert: (object: JsonObject, from: string, to: string) => Sliced<JsonObject>;
@@ -83,7 +86,7 @@ interface Released {
   readonly conflicting: ConflictingFields;
 }
 
-/** Compares the objects in another version. Returns undefined if that is no longer served. */
+/** Compares the objects in another version. Returns undefined if Kubernetes has removed that. */
 function* compareIn(
   version: string,
   { versions, apiVersion, filter }: WriteContext,

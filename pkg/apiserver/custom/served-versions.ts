@@ -66,6 +66,9 @@ export function servedVersions(
 ): readonly ServedResource[] {
   const raw = rawResource(definition);
   const schemas = new Map(definition.versions.map((version) => [version.name, structuralOf(version.schema)]));
+  const kindSchemas = new Map(
+    [...schemas].map(([name, schema]) => [groupVersion(definition.group, name), schemaOf(schema)]),
+  );
   const converter = parts.converter(definition);
   return definition.versions
     .filter((version) => version.served)
@@ -80,7 +83,7 @@ export function servedVersions(
         schema,
         { ...raw, storageVersion: apiVersion, translator },
         raw.storageVersion,
-        { ...life, converter, rules: parts.rules(schema), features: parts.features },
+        { ...life, converter, kindSchemas, rules: parts.rules(schema), features: parts.features },
       );
     });
 }
@@ -93,6 +96,7 @@ function serve(
   storedVersion: string,
   {
     converter,
+    kindSchemas,
     rules,
     features,
     retired,
@@ -100,12 +104,13 @@ function serve(
   }: ServingLifecycle &
     Pick<ServingParts, 'features'> & {
       readonly converter: VersionConverter;
+      readonly kindSchemas: ReadonlyMap<string, KindSchema>;
       readonly rules: ValidationRules | undefined;
     },
 ): ServedResource {
   const { group, accepted, namespaced } = definition;
   const row = rowOf(definition, version, storedVersion);
-  const kindSchema = schemaOf(schema);
+  const kindSchema = kindSchemas.get(groupVersion(group, version.name)) as KindSchema;
   const warning = deprecationOf(definition, version);
   return {
     row,
@@ -135,6 +140,7 @@ function serve(
     custom: {
       terminating,
       converter,
+      schemas: kindSchemas,
       listKind: accepted.listKind,
       ...(version.scale === undefined ? {} : { scale: version.scale }),
       source: version.schema,

@@ -22,8 +22,14 @@ import type { Target } from './target.ts';
 import { toServed, toStored } from '../resources/conversion.ts';
 import { metaText, setMeta } from '../contracts/object-meta.ts';
 import { clientName } from '../contracts/header-lines.ts';
+import type { Shape } from '../../api/apply/schema.ts';
 import { isPlainManager, type WriteOptions } from './request-options.ts';
-import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
+import {
+  subresourceRow,
+  type CustomServing,
+  type ResourceTable,
+  type ServedResource,
+} from '../resources/served-resource.ts';
 import { awaited, runSliced, type Sliced } from '../../base/work.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import { withTrackedEmptyFields } from '../../api/decode/empty-fields.ts';
@@ -62,23 +68,35 @@ export function managerOf(
   return name;
 }
 
-function versionsOf(table: ResourceTable, { resource }: ServedResource): Versions {
+function builtInVersions(table: ResourceTable, { resource }: ServedResource): Versions {
   const find = (apiVersion: string): ServedResource | undefined => {
     const { group, version } = splitApiVersion(apiVersion);
     return table.find(group, version, resource);
   };
   return {
-    shape: (apiVersion) => {
-      const found = find(apiVersion);
-      return found?.schema.shape;
-    },
-    *convert(object, from, to) {
+    shape: (apiVersion) => find(apiVersion)?.schema.shape,
+    convert(object, from, to) {
       const source = find(from);
       const wanted = find(to);
-      if (source === undefined || wanted === undefined) return object;
-      if (wanted.custom === undefined) return inVersion(wanted, toStored(source, object));
-      const converted = yield* convertCustom(wanted.custom.converter, object, to);
-      const problem = shapeMismatch(wanted.schema.shape, converted);
+      return awaited(
+        source === undefined || wanted === undefined ? object : inVersion(wanted, toStored(source, object)),
+      );
+    },
+  };
+}
+
+/** As in upstream, a manager of a version that the CRD has lost makes every apply fail. */
+function customVersions({ schemas, converter }: CustomServing): Versions {
+  const shape = (apiVersion: string): Shape => {
+    const schema = schemas.get(apiVersion);
+    if (schema !== undefined) return schema.shape;
+    throw new ApplyError('internal', `request to convert CR to an invalid group/version: ${apiVersion}`);
+  };
+  return {
+    shape,
+    *convert(object, _from, to) {
+      const converted = yield* convertCustom(converter, object, to);
+      const problem = shapeMismatch(shape(to), converted);
       if (problem !== undefined) throw new ApplyError('internal', problem);
       return converted;
     },
@@ -105,7 +123,10 @@ export function fieldsFormatOf({ server }: WriterTarget): FieldsFormat {
 function scopeOf(target: WriterTarget, manager: string): WriteScope {
   const { served, server, subresource } = target;
   let versions = madeVersions.get(served);
-  if (versions === undefined) madeVersions.set(served, (versions = versionsOf(server.table, served)));
+  if (versions === undefined) {
+    versions = served.custom === undefined ? builtInVersions(server.table, served) : customVersions(served.custom);
+    madeVersions.set(served, versions);
+  }
   const hasStatus = subresourceRow(served, 'status') !== undefined;
   return {
     isCustom: served.custom !== undefined,

@@ -53,6 +53,8 @@ export interface CustomServing {
   /** Returns true while the CRD is being deleted, when no objects can be created. */
   terminating(): boolean;
   readonly converter: VersionConverter;
+  /** The schemas of all versions of the CRD, served or not, by apiVersion. */
+  readonly schemas: ReadonlyMap<string, KindSchema>;
   readonly listKind: string;
   readonly scale?: ScalePaths;
   /** The schema as written in the CRD. */
