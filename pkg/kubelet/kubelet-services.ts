@@ -32,7 +32,12 @@ export interface ServerPaths extends ServiceDependencies {
 export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Promise<readonly Runnable[]> {
   const { settings, identity, cri } = kubelet.deps;
   const { clock, logger } = paths;
-  const pair = await servingPair(kubelet, paths);
+  const readPair = await pairReader(kubelet, paths);
+  const pair = (): ServingPair | undefined => {
+    const current = readPair();
+    if (current !== undefined) servingCertificateLeft.until(firstCertificate(current.cert).notAfterMs, clock);
+    return current;
+  };
   const counts = new HealthMetrics();
   const view = serverView(kubelet, paths, counts);
   const auth = new RequestAuth(settings, identity.name, { client: () => kubelet.parts.api.client, clock });
@@ -60,27 +65,21 @@ export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Pro
   return services;
 }
 
-/** Returns a function that loads the serving certificate, from the configured files or self-signed. */
-async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): Promise<() => ServingPair> {
+/** Returns a function that reads the serving certificate: the configured one, the cluster's, or a self-signed one. */
+async function pairReader(kubelet: Kubelet, { certDir, clock }: ServerPaths): Promise<() => ServingPair | undefined> {
   const { settings, identity, addresses } = kubelet.deps;
-  const own =
-    settings.tlsCertFile !== '' && settings.tlsPrivateKeyFile !== ''
-      ? undefined
-      : await selfSignedPair(certDir, identity.name, addresses, clock, settings.serverKeyAlgorithm);
-  const names = { certDir, nodeName: identity.name, addresses };
-  return () => {
-    // Serve the self-signed certificate until the cluster has signed one.
-    const signed = own !== undefined && settings.serverTlsBootstrap ? signedPair(names, clock.nowMs()) : undefined;
-    const found =
-      signed !== undefined
-        ? { cert: signed, key: signed }
-        : (own ?? {
-            cert: readFileSync(settings.tlsCertFile, 'utf8'),
-            key: readFileSync(settings.tlsPrivateKeyFile, 'utf8'),
-          });
-    servingCertificateLeft.until(firstCertificate(found.cert).notAfterMs, clock);
-    return found;
-  };
+  const { tlsCertFile, tlsPrivateKeyFile } = settings;
+  if (tlsCertFile !== '' && tlsPrivateKeyFile !== '') {
+    return () => ({ cert: readFileSync(tlsCertFile, 'utf8'), key: readFileSync(tlsPrivateKeyFile, 'utf8') });
+  }
+  if (settings.serverTlsBootstrap) {
+    return () => {
+      const pem = signedPair(certDir, clock.nowMs());
+      return pem === undefined ? undefined : { cert: pem, key: pem };
+    };
+  }
+  const pair = await selfSignedPair(certDir, identity.name, addresses, clock, settings.serverKeyAlgorithm);
+  return () => pair;
 }
 
 function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: HealthMetrics): ServerView {

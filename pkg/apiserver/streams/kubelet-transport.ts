@@ -88,6 +88,8 @@ export class KubeletTransport {
 
 /** Returns the error as Go reports it: dial tcp 192.168.1.101:10250: connect: connection refused. */
 export function dialText({ host, port }: KubeletEndpoint, err: Error): string {
+  // OpenSSL's alert has the code EPROTO if it interrupts a write, so only the message identifies it.
+  if (err.message.includes('tlsv1 alert internal error')) return 'remote error: tls: internal error';
   const code = 'code' in err ? String(err.code) : '';
   const texts: Readonly<Record<string, string>> = {
     ECONNREFUSED: 'connect: connection refused',

@@ -1,5 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { VirtualClock } from '../../base/clock.ts';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
@@ -7,7 +8,7 @@ import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
-import { servingRotation, signedPair } from './serving-rotation.ts';
+import { isValidFor, servingRotation, signedPair } from './serving-rotation.ts';
 
 const day = 24 * 3600;
 
@@ -71,12 +72,13 @@ test('requests a certificate until it is approved, and again before it expires',
   ]);
   // The first certificate is watched, and read once a minute.
   expect(cluster.reads).toBeLessThan(11);
-  expect(signedPair(names, clock.nowMs())).toBeUndefined();
+  expect(signedPair(names.certDir, clock.nowMs())).toBeUndefined();
 
   await sign();
   await advanceSeconds(clock, 10);
-  expect(signedPair(names, clock.nowMs())).toContain('PRIVATE KEY');
-  expect(signedPair({ ...names, addresses: ['192.168.1.102'] }, clock.nowMs())).toBeUndefined();
+  expect(signedPair(names.certDir, clock.nowMs())).toContain('PRIVATE KEY');
+  const signed = firstCertificate(signedPair(names.certDir, clock.nowMs()) ?? '');
+  expect(isValidFor(signed, { ...names, addresses: ['192.168.1.102'] }, clock.nowMs())).toBe(false);
   await advanceSeconds(clock, 6 * day);
   expect(cluster.requests).toHaveLength(1);
   await sign();

@@ -35,12 +35,12 @@ export function isValidFor(
   );
 }
 
-/** Returns the cluster-signed certificate and key for these names as one PEM string, or undefined if there is none. */
-export function signedPair(names: ServedNames, nowMs: number): string | undefined {
-  const file = path.join(names.certDir, `${stem}-current.pem`);
+/** Returns the cluster-signed certificate and key as one PEM string, unless there is none or it has expired. */
+export function signedPair(certDir: string, nowMs: number): string | undefined {
+  const file = path.join(certDir, `${stem}-current.pem`);
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, 'utf8');
-  return isValidFor(firstCertificate(text), names, nowMs) ? text : undefined;
+  return firstCertificate(text).notAfterMs > nowMs ? text : undefined;
 }
 
 /**
@@ -60,9 +60,11 @@ export function servingRotation(
     while (!signal.aborted) {
       try {
         while (!deps.isRegistered()) await sleep(clock, unregisteredMs, { signal });
-        const current = signedPair(names, clock.nowMs());
-        if (current !== undefined)
+        const current = signedPair(certDir, clock.nowMs());
+        // A certificate for other addresses is served until its successor is approved.
+        if (current !== undefined && isValidFor(firstCertificate(current), names, clock.nowMs())) {
           await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
+        }
         const request = {
           signer: 'kubernetes.io/kubelet-serving',
           nodeName,

@@ -21,6 +21,7 @@ import { latestContainer, readySandbox } from '../pod/runtime-state.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { BadRequest, chooseLog, logOptions, sendLog } from './log-request.ts';
 import type { RequestAuth } from './request-auth.ts';
+import { refuseHandshakes } from './refuse-handshakes.ts';
 import type { ServingPair } from './serving-certificate.ts';
 import { serveLogQuery } from './node-log-query.ts';
 import { sendNodeLog } from './node-logs.ts';
@@ -55,7 +56,7 @@ export interface KubeletServerOptions {
   readonly address: string;
   readonly port: number;
   /** Reloaded every 10 s, because the files may be replaced. */
-  readonly pair: () => ServingPair;
+  readonly pair: () => ServingPair | undefined;
   readonly clientCa: () => string | undefined;
   readonly tlsLimits: TlsLimits;
   /** Whether to run commands in containers and show their logs. */
@@ -71,6 +72,8 @@ const headerBytesMax = 1024 * 1024;
 
 /** The interval at which the certificate files are checked. */
 const filesEveryMs = 10_000;
+/** The same while there is no certificate, because scripts use the kubelet as soon as they have approved one. */
+const missingPairEveryMs = 200;
 
 /** The paths that `enableDebuggingHandlers: false` disables. */
 const debuggingPaths = [
@@ -122,8 +125,22 @@ export class KubeletServer implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    const { address, port, pair } = this.#options;
+    const waitForPair = async (): Promise<void> => {
+      while (!signal.aborted && pair() === undefined) {
+        await sleep(this.#clock, missingPairEveryMs, { signal }).catch(() => undefined);
+      }
+    };
+    while (!signal.aborted) {
+      const credentials = this.#credentials();
+      if (credentials.cert === undefined) await refuseHandshakes({ host: address, port }, waitForPair);
+      else await this.#serve(credentials, signal);
+    }
+  }
+
+  /** Serves until the signal aborts, or until there is no valid certificate. */
+  async #serve(credentials: SecureContextOptions, signal: AbortSignal): Promise<void> {
     const { address, port } = this.#options;
-    const credentials = this.#credentials();
     this.#clientCa = credentials.ca;
     const server: Server = createServer({
       ...credentials,
@@ -167,6 +184,7 @@ export class KubeletServer implements Runnable {
       if (signal.aborted) return;
       try {
         const found = this.#credentials();
+        if (found.cert === undefined) return;
         if (found.cert === used.cert && found.key === used.key && found.ca === used.ca) continue;
         server.setSecureContext(found);
         used = found;
