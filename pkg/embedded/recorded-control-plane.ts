@@ -2,6 +2,7 @@ import { methodsWithClusterErrors, withClusterErrors } from '../base/library-err
 import type { ClusterHandle } from '../recording/cluster-handle.ts';
 import { recordCluster, type RecordOptions } from '../recording/record-on-failure.ts';
 import { noteCluster } from '../recording/running-tests.ts';
+import { checkOptions } from './check-options.ts';
 import {
   startControlPlane as start,
   type ControlPlane as UnrecordedControlPlane,
@@ -31,7 +32,10 @@ function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
     reset: () => unlessStopped(() => controlPlane.reset()),
     stop,
     [Symbol.asyncDispose]: stop,
-    fork: async (options) => withRecording(await controlPlane.fork(options)),
+    fork: async (options) => {
+      checkOptions(options);
+      return withRecording(await controlPlane.fork(options));
+    },
   };
   // A spread would read `kubeconfig`, which generates a key.
   const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(controlPlane)) as UnrecordedControlPlane;
@@ -43,5 +47,8 @@ function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
  * Starts a control plane in this process and resolves when it is ready. It needs no root privileges or other binaries.
  */
 export function startControlPlane(options?: ControlPlaneOptions): Promise<ControlPlane> {
-  return withClusterErrors(async () => withRecording(await start(options)))();
+  return withClusterErrors(async () => {
+    checkOptions(options);
+    return withRecording(await start(options));
+  })();
 }
