@@ -15,9 +15,8 @@ test.each([
   expect(apiSelection(flag(value)).disabledResources ?? new Set()).toEqual(new Set(resources));
 });
 
-test.each(['yes', 'On', 'enabled'])('the value %s still enables a version', (value) => {
-  const { enabledVersions } = apiSelection(flag(`resource.k8s.io/v1beta1=${value}`));
-  expect(enabledVersions).toEqual(new Set(['resource.k8s.io/v1beta1']));
+test.each(['yes', 'On', 'enabled'])('the value %s is rejected, as in upstream', (value) => {
+  expect(() => apiSelection(flag(`batch/v1=${value}`))).toThrow('--runtime-config: invalid value of batch/v1');
 });
 
 test('a more specific key overrides a general one, in any order', () => {

@@ -14,8 +14,6 @@ const levelKeys = ['api/all', 'api/ga', 'api/beta', 'api/alpha'];
 const imageReviewVersion = 'imagepolicy.k8s.io/v1alpha1';
 /** Upstream accepts these groups, which have no resources here. */
 const groupsWithoutResources = ['admission.k8s.io', 'extensions', 'imagepolicy.k8s.io', 'internal.apiserver.k8s.io'];
-/** Upstream rejects these values, but releases up to 2.3.0 accepted them. */
-const formerTrueValues = /^(y|yes|on|enabled?)$/i;
 
 const versionKey = ({ group, version }: KindRow): string => `${group}/${version}`;
 const resourceKey = (row: KindRow): string => `${versionKey(row)}/${row.plural}`;
@@ -45,8 +43,7 @@ function readSettings(options: Options): Settings {
     if (name === 'api/legacy') continue;
     // As in upstream, "v1/pods" means the whole core group. Only "/v1/pods" names the resource.
     const key = /^(api\/)?v1(\/|$)/.test(name) ? '/v1' : name;
-    const isEnabled =
-      value === '' || formerTrueValues.test(value) || parseBoolean(value, `--runtime-config: invalid value of ${name}`);
+    const isEnabled = value === '' || parseBoolean(value, `--runtime-config: invalid value of ${name}`);
     const error = keyError(key, isEnabled);
     if (error !== undefined) throw new OptionError(`--runtime-config: ${error}`);
     settings.set(key, isEnabled);

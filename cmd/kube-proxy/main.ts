@@ -5,7 +5,6 @@ import type { IpFamily } from '../../pkg/base/ip-address.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
-import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { emulatedVersionVariable } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
@@ -61,13 +60,12 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const settings = withKernelsOwn(read);
   const logger = createLogger('kube-proxy', settings.verbosity >= 4 ? 'debug' : 'info');
   const version = readEmulatedVersion(emulatedVersions(options));
-  const ofFile = readStoredGates(settings.featureGates, 'kube-proxy', version);
   const { features, warnings: gateWarnings } = proxyFeatures(
-    new Map([...ofFile.gates, ...options.map('feature-gates')]),
+    new Map([...settings.featureGates, ...options.map('feature-gates')]),
     settings.mode,
     version,
   );
-  for (const warning of [...warnings, ...ofFile.warnings, ...gateWarnings, ...checkFlags(options)])
+  for (const warning of [...warnings, ...gateWarnings, ...checkFlags(options)])
     logger.warn({ warning }, 'configuration');
   if (options.bool('cleanup')) {
     await removeAllRules(settings, options.string('iptables-backend'));

@@ -1,3 +1,4 @@
+import { kubeletLimits } from '../../pkg/api/componentconfig/kubelet-limits.ts';
 import { emulatedVersionFile } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { unrecordedVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import { installedGitVersion } from '../../pkg/base/installed-version.ts';
@@ -9,9 +10,15 @@ import { acceptedFlags } from './accepted-options.ts';
 import { fieldFlags, type FieldFlag } from './field-flags.ts';
 import { syntaxes } from './flag-values.ts';
 
-function fieldRow([name, syntax, field, description, limits]: FieldFlag): OptionRow {
+function fieldRow([name, syntax, field, description, help]: FieldFlag): OptionRow {
   const rule = fieldRules[field];
-  const row = { name, type: syntaxes[syntax].type, group: 'Flags that override a field of --config', ...limits };
+  const row = {
+    ...kubeletLimits[field],
+    name,
+    type: syntaxes[syntax].type,
+    group: 'Flags that override a field of --config',
+    ...help,
+  };
   if (rule !== undefined && 'why' in rule) return { ...row, description: `${field}: Ignored: ${rule.why}.` };
   if (rule !== undefined && description === '')
     return { ...row, description: `${field}: Not supported: ${rule.instead}.` };

@@ -1,8 +1,7 @@
 import { configDefaults } from '../../pkg/api/componentconfig/kubelet-defaults.ts';
+import { limitErrors } from '../../pkg/api/componentconfig/kubelet-limits.ts';
 import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
-import { readDuration } from '../../pkg/base/duration.ts';
-import { limitProblem } from '../../pkg/base/flags/check-flags.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
@@ -82,12 +81,5 @@ export function settingsOfNode(options: Options, ofFile: JsonObject): CheckedSet
  * existing clusters may have such values. Zero and empty values stand for the default.
  */
 export function fieldsOutsideLimits(ofFile: JsonObject): readonly string[] {
-  return fieldFlags.flatMap(([, syntax, field, , limits]) => {
-    const given = ofFile[field];
-    const value =
-      syntax === 'duration' && typeof given === 'string' && given !== '' ? Number(readDuration(given)) / 1e6 : given;
-    if ((typeof value !== 'number' && typeof value !== 'string') || value === 0 || value === '') return [];
-    const problem = limitProblem({ type: syntaxes[syntax].type, ...limits }, value);
-    return problem === undefined ? [] : [`${field}: ${JSON.stringify(given)} ${problem}`];
-  });
+  return [...limitErrors(ofFile).values()];
 }

@@ -65,8 +65,7 @@ function isSupported(arg: ComponentArg): boolean {
   const { component, name } = arg;
   switch (component) {
     case 'etcd':
-      // Clusters of 2.4.0 may have this flag, and a quick cluster has no peers to verify.
-      return name.endsWith('peer-skip-client-san-verification') || hasNoEffect(etcdOptions, arg);
+      return hasNoEffect(etcdOptions, arg);
     case 'kube-apiserver':
       return apiserverFlags.some((flags) => flags.test(name)) || hasNoEffect(apiserverRows, arg);
     case 'kube-controller-manager':

@@ -5,6 +5,7 @@ import { freePort } from '../host/free-port.ts';
 import { hostRoutes } from '../host/host-networks.ts';
 import { type ClusterSpec, specOfNodes } from '../cluster-model/settings/cluster-spec.ts';
 import { specOfQuickFlags } from '../cluster-model/settings/quick-flags.ts';
+import { withStrictSettings } from './migrations/0016-lenient-values.ts';
 import { openedManifest, readManifest } from './saved/open-cluster.ts';
 import type { ClusterRecord } from '../cluster-model/state/formats.ts';
 import { sandboxOf } from '../cluster-model/state/layout.ts';
@@ -21,7 +22,7 @@ async function observeSnapshot(
   const { nodes, quick, fastTimers, settings, kubernetesVersion } = manifest;
   const ofProcess = quick === undefined ? { quick: false, fastTimers } : specOfQuickFlags(quick, from ?? root);
   const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(nodes), ...ofProcess };
-  return { saved, savedSettings: settings };
+  return { saved: withStrictSettings(saved), savedSettings: settings && withStrictSettings(settings) };
 }
 
 /** Collects what `planCluster` needs to know about the host. It changes nothing. */

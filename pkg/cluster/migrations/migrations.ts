@@ -13,6 +13,7 @@ import { removeUnusedFiles } from './0012-unused-files.ts';
 import { routePods } from './0013-routed-pods.ts';
 import { splitControlPlane } from './0014-all-in-one.ts';
 import { convertNodeContainers } from './0015-node-containers.ts';
+import { rewriteLenientValues } from './0016-lenient-values.ts';
 import type { Migration } from './migration.ts';
 
 /** A record has the number of the last one that has finished, counted from 1. Add new ones only at the end. */
@@ -32,4 +33,5 @@ export const migrations: readonly Migration[] = [
   routePods,
   splitControlPlane,
   convertNodeContainers,
+  rewriteLenientValues,
 ];

@@ -17,7 +17,7 @@ import { ignoredChecks } from '../preflight/run-checks.ts';
 import { diffText, upgradePlan } from '../upgrade/plan.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext, currentVersion } from '../upgrade/upgrade-context.ts';
 import { upgradeTarget, checkGatesForTarget } from '../upgrade/version-policy.ts';
-import { migrateConfiguration, migratePhase } from '../upgrade/migrations/migrations.ts';
+import { migrateConfiguration, migrateKubelet, migratePhase } from '../upgrade/migrations/migrations.ts';
 import type { Invocation } from './invocation.ts';
 import { GivenOptions, readConfigFile } from './config-source.ts';
 import { phaseOf } from './phase-arguments.ts';
@@ -100,7 +100,7 @@ async function open(action: Action, requested: string | undefined, invocation: I
       endpoint: endpoint ?? { advertiseAddress: '', bindPort: 0 },
       startTimeout: configuration.timeouts.controlPlaneComponentHealthCheck,
     },
-    kubelet,
+    kubelet: migrateKubelet(kubelet, versionOf(cluster)),
     isControlPlane: endpoint !== undefined,
     ignoredChecks: ignoredChecks(options.list('ignore-preflight-errors'), section.ignorePreflightErrors),
     renewsCertificates: invocation.given.includes('certificate-renewal')

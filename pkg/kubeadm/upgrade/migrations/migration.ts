@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ClusterConfiguration } from '../../config/kinds.ts';
 import type { NodeFiles } from '../../node/files.ts';
 import type { UpgradeContext } from '../upgrade-context.ts';
@@ -20,6 +21,8 @@ export interface Migration {
     cluster: ClusterConfiguration,
     stored: StoredSettings,
   ) => Promise<ClusterConfiguration> | ClusterConfiguration;
+  /** Converts the content of the ConfigMap kubelet-config in the same way. `version` is that before the upgrade. */
+  readonly kubelet?: (fields: JsonObject, version: KubernetesVersion) => JsonObject;
   /** Removes from a manifest what its release wrote, if kubeadm has no copy from which to tell the user's edits. */
   readonly manifest?: (pod: JsonObject) => JsonObject;
   /** Changes files and objects, in the phase `migrate`. Workloads keep running. */

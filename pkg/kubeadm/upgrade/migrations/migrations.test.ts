@@ -16,7 +16,7 @@ import type { SimulatedNode } from '../../testing/simulated-node.ts';
 import { upgradedManifest } from '../manifest-edits.ts';
 import { currentNodeName, type UpgradeContext } from '../upgrade-context.ts';
 import { sharedComponents, splitAllInOneManifests } from './all-in-one-manifests.ts';
-import { migrateConfiguration, migratePhase } from './migrations.ts';
+import { migrateConfiguration, migrateKubelet, migratePhase } from './migrations.ts';
 
 let simulated: SimulatedNode;
 let context: UpgradeContext;
@@ -126,4 +126,25 @@ describe.each(['2.0.0', '2.5.0'])('the all-in-one control plane of %s', (release
     }
     expect(await splitAllInOneManifests(files)).toBe(false);
   });
+});
+
+test('the stored configurations lose the values that releases up to 3.0.0 let pass', async () => {
+  const { session, node, files } = context;
+  const featureGates = { MemoryQOS: true, HPAScaleToZero: true };
+  const metadata = { namespace: 'kube-system', name: 'kube-proxy' };
+  const data = {
+    'config.conf': JSON.stringify({ kind: 'KubeProxyConfiguration', featureGates }),
+    'other.conf': 'kept',
+  };
+  await session.apply([{ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }]);
+  await migratePhase.run?.(context);
+  expect(readYaml(await session.configMap('kube-proxy', 'config.conf'))).toHaveProperty('featureGates', {
+    HPAScaleToZero: true,
+  });
+  expect(await session.configMap('kube-proxy', 'other.conf')).toBe('kept');
+
+  expect(migrateKubelet({ featureGates, maxPods: -1 }, '1.36')).toEqual({ featureGates: { HPAScaleToZero: true } });
+  const cluster = { ...node.cluster, apiServer: { extraArgs: [{ name: 'runtime-config', value: 'batch/v1=yes' }] } };
+  const { apiServer } = await migrateConfiguration(cluster, { kubelet: {}, files });
+  expect(apiServer.extraArgs).toEqual([{ name: 'runtime-config', value: 'batch/v1=true' }]);
 });

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ClusterConfiguration } from '../../config/kinds.ts';
 import type { Phase } from '../../phases/phase.ts';
 import type { UpgradeContext } from '../upgrade-context.ts';
@@ -6,6 +7,7 @@ import { allInOne } from './all-in-one.ts';
 import { defaultAlgorithm } from './default-algorithm.ts';
 import { kubeletClientGroup } from './kubelet-client-group.ts';
 import { kubeletVersionFlag } from './kubelet-version-flag.ts';
+import { lenientValues } from './lenient-values.ts';
 import { manifestFields } from './manifest-fields.ts';
 import { metricsServerNames } from './metrics-server-names.ts';
 import type { Migration, StoredSettings } from './migration.ts';
@@ -20,6 +22,7 @@ const migrations: readonly Migration[] = [
   kubeletVersionFlag,
   allInOne,
   manifestFields,
+  lenientValues,
 ];
 
 export async function migrateConfiguration(
@@ -31,6 +34,10 @@ export async function migrateConfiguration(
     migrated = (await configuration?.(migrated, stored)) ?? migrated;
   }
   return migrated;
+}
+
+export function migrateKubelet(fields: JsonObject, version: KubernetesVersion): JsonObject {
+  return migrations.reduce((migrated, { kubelet }) => kubelet?.(migrated, version) ?? migrated, fields);
 }
 
 export function migrateManifest(pod: JsonObject): JsonObject {
