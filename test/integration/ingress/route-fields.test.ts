@@ -190,6 +190,12 @@ describeWith(installed('/usr/sbin/haproxy'))('the fields of routes, with a real 
     expect(cases.attached('glob')).toEqual([0]);
   });
 
+  test('a route with a backoff is not accepted, as the specification demands of a proxy without one', async () => {
+    await routed('backoff', rule([prefix('/a')], ['web'], { retry: { backoff: '100ms' } }), rule([], ['web']));
+    await cases.routeHas('backoff', 'Accepted=False UnsupportedValue');
+    expect(message('backoff', 'Accepted')).toBe('spec.rules[0].retry.backoff is not supported');
+  });
+
   test('a field that leaves its feature off closes nothing', async () => {
     cases.gateway('off');
     cases.route('off', 'off', [rule([], ['web'])], { useDefaultGateways: 'None' });

@@ -10,10 +10,12 @@ const usualConnectTimeoutMs = 2_000;
 /** Returns why the proxy cannot retry as the rule says. */
 export function retryError({ retry = {} }: RouteRule): string | undefined {
   const status = retry.codes?.find((code) => !retriableStatuses.includes(code));
-  if (status !== undefined) return `retry.codes has ${status}, but only ${retriableStatuses.join(', ')} are supported`;
-  if (durationMs(retry.backoff)) return 'retry.backoff is not supported, because the proxy retries without a delay';
-  return undefined;
+  if (status === undefined) return undefined;
+  return `retry.codes has ${status}, but only ${retriableStatuses.join(', ')} are supported`;
 }
+
+/** The proxy retries without a delay. The specification then demands that the whole route is not accepted. */
+export const hasBackoff = ({ retry }: RouteRule): boolean => Boolean(durationMs(retry?.backoff));
 
 const durationMs = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : parseDurationMs(text);

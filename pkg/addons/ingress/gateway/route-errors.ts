@@ -1,7 +1,7 @@
 /** Finds the rules of a route that the proxy cannot serve as they are written. */
 import { rejectionText, type Closure } from '../closures.ts';
 import { isPattern } from '../haproxy/patterns.ts';
-import { retryError } from './attempts.ts';
+import { hasBackoff, retryError } from './attempts.ts';
 import type { Finding } from './conditions.ts';
 import { grpcRouteSchema, httpRouteSchema, portRouteSchema, tlsRouteSchema } from './crds/route-schemas.ts';
 import type { AnyRoute } from './route-rules.ts';
@@ -14,6 +14,9 @@ export interface RouteErrors {
   /** The error of each rule, by position. */
   readonly rules: readonly (string | undefined)[];
 }
+
+/** The API server rejects a status with a much longer message. */
+const messageLengthMax = 4096;
 
 const schemas = new Map([
   ['HTTPRoute', httpRouteSchema],
@@ -40,8 +43,11 @@ function ruleError(rule: RouteRule, at: number, unknown: readonly string[]): str
 
 export function routeErrors({ resource, object, rules }: AnyRoute, closure: Closure | undefined): RouteErrors {
   const unknown = unknownFields(object.spec, schemas.get(resource.kind) ?? portRouteSchema);
-  const outsideRules = unknown.filter((field) => !field.startsWith('spec.rules['));
-  const fieldError = outsideRules.length > 0 ? unsupportedText(outsideRules) : undefined;
+  const ofRoute = [
+    ...unknown.filter((field) => !field.startsWith('spec.rules[')),
+    ...rules.flatMap((rule, at) => (hasBackoff(rule) ? [`spec.rules[${at}].retry.backoff`] : [])),
+  ];
+  const fieldError = ofRoute.length > 0 ? unsupportedText(ofRoute) : undefined;
   return {
     route: closure === undefined ? fieldError : rejectionText(closure),
     rules: rules.map((rule, at) => ruleError(rule, at, unknown)),
@@ -52,7 +58,7 @@ export function routeErrors({ resource, object, rules }: AnyRoute, closure: Clos
 export function errorFinding({ route, rules }: RouteErrors): Finding | undefined {
   const reason = 'UnsupportedValue';
   const errors = rules.filter((error) => error !== undefined);
-  const message = route ?? errors.join('; ');
+  const message = (route ?? errors.join('; ')).slice(0, messageLengthMax);
   if (message === '') return undefined;
   if (route !== undefined || errors.length === rules.length)
     return { type: 'Accepted', status: false, reason, message };

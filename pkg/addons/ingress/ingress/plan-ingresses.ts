@@ -3,6 +3,7 @@ import { certificateOf } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { coversHost } from '../haproxy/route-table.ts';
 import type { Certificate, FrontendPort, HttpsPorts, Route, Stream, Template } from '../model.ts';
+import { admissionProblems } from './nginx-admission.ts';
 import { readAnnotations } from './annotations.ts';
 import type { IngressPorts } from './auth-annotations.ts';
 import { hostRoutes, respondingRoute, type UnorderedRoute } from './host-routes.ts';
@@ -79,7 +80,12 @@ function oldestWith(annotation: string, hostRules: readonly IngressPath[]): Ingr
 
 function annotationProblems(ingress: Ingress): IngressProblem[] {
   const { warnings, rejection, canary } = readAnnotations(ingress);
-  if (rejection === undefined) return warnings.map((message) => ({ ingress, reason: 'IgnoredAnnotation', message }));
+  if (rejection === undefined) {
+    return [
+      ...warnings.map((message) => ({ ingress, reason: 'IgnoredAnnotation', message })),
+      ...admissionProblems(ingress),
+    ];
+  }
   const result = canary === undefined ? 'requests get status 503' : 'the canary gets no requests';
   return [
     { ingress, reason: 'UnsupportedAnnotation', message: `${rejection}; ${result} until you remove or change it` },
