@@ -21,6 +21,7 @@ import type { IngressPorts } from './ingress/auth-annotations.ts';
 
 export interface IngressFrontend {
   readonly frontend: Frontend;
+  /** Those that get an address. A closed Ingress loses it, which shows its state after the event has expired. */
   readonly served: readonly Ingress[];
   readonly faults: readonly IngressProblem[];
 }
@@ -104,7 +105,7 @@ export function planIngressFrontend(
   };
   return {
     frontend,
-    served,
+    served: served.filter(({ metadata }) => !closures.has(metadata.uid)),
     faults: [
       ...faults.filter(({ ingress }) => !closures.has(ingress.metadata.uid)),
       ...served.flatMap((ingress) => closureProblems(ingress, closures)),

@@ -4,6 +4,7 @@ import { classAnnotation, ingressControllerName, isOtherClass } from '../../api/
 import type { ApiObject } from '../../client/resource.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress, IngressClass, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
+import { eventsAbout } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import { objectsOf } from '../model/model.ts';
 import { describeCommand, listCommand } from './commands.ts';
@@ -250,6 +251,21 @@ function unserved(ingress: Ingress, context: Context): Finding | undefined {
   };
 }
 
+/** Coxswain's controller removes the address of such an Ingress. The event alone could be outdated. */
+function rejectedByProxy(ingress: Ingress, { cluster }: Context): Finding | undefined {
+  if ((ingress.status?.loadBalancer?.ingress ?? []).length > 0) return undefined;
+  const event = eventsAbout(cluster, { ...ingress, kind: 'Ingress' }).find(
+    ({ reason }) => reason === 'RejectedByProxy',
+  );
+  if (event === undefined) return undefined;
+  const { name, namespace = '' } = ingress.metadata;
+  return {
+    ...summary('RejectedByProxy', `The proxy rejects Ingress ${name}`, `프록시가 ${name} 인그레스를 거부합니다`),
+    reasoning: text(`Its controller reports: ${event.message}.`, `컨트롤러의 보고: ${event.message}.`),
+    nextStep: describeCommand(`ingresses.networking.k8s.io/${namespace}/${name}`),
+  };
+}
+
 /** Finds Ingresses with a missing backend or without a controller. */
 export function ingressProblems(context: Context): readonly Problem[] {
   return objectsOf<Ingress>(context.cluster, 'ingresses.networking.k8s.io').flatMap(([id, ingress]) => {
@@ -257,6 +273,7 @@ export function ingressProblems(context: Context): readonly Problem[] {
     const [broken] = backends.flatMap(([pointer, backend]) => brokenBackend(ingress, pointer, backend, context) ?? []);
     const finding =
       broken ??
+      rejectedByProxy(ingress, context) ??
       unsupportedFeature(ingress, context) ??
       missingCertificate(ingress, context) ??
       unserved(ingress, context);

@@ -174,6 +174,13 @@ const faults: readonly (readonly [log: string, finding: RegExp, ...parts: Part[]
   ['', /^error .*rejects `.*auth-snippet`/, web, ingress('/', nginx({ 'auth-snippet': 'a' }))],
   ['', /^error .*Secret `users`/, web, ingress('/', nginx({ 'auth-type': 'basic', 'auth-secret': 'users' }))],
   ['', /^error .*namespace `data`/, backend('app', 80, { namespace: 'data' }), ingress('/')],
+  [
+    '',
+    /^error .*too large/,
+    web,
+    ingress('/', {}, { ingressClassName: 'ours' }),
+    event('RejectedByProxy', 'too large', 'Ingress'),
+  ],
   ['', /^warning .*literal/, web, ingress('/api/*')],
   ['', /^warning .*`\$2`/, web, ingress('/api', nginx({ 'rewrite-target': '/$2' }))],
   ['', /^warning .*every/, web, ingress('/', nginx({ 'rewrite-target': '/app' }))],

@@ -3,7 +3,7 @@ import { EdgeRig } from '../../../pkg/addons/ingress/testing/edge-rig.ts';
 import { GatewayCases, infra, prefix, rule } from '../../../pkg/addons/ingress/testing/gateway-cases.ts';
 import { IngressCases, shop } from '../../../pkg/addons/ingress/testing/ingress-cases.ts';
 import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
-import { events, ingresses, secrets } from '../../../pkg/client/resources.ts';
+import { events, ingresses, secrets, services } from '../../../pkg/client/resources.ts';
 
 const rig = new EdgeRig();
 const cases = new IngressCases(rig);
@@ -16,6 +16,9 @@ const eventsAbout = (name: string): readonly string[] =>
     .all(events)
     .filter(({ involvedObject }) => involvedObject.name === name)
     .map(({ reason, message }) => `${reason}: ${message}`);
+
+const addresses = (name: string): readonly object[] =>
+  rig.object(ingresses, shop, name)?.status?.loadBalancer?.ingress ?? [];
 
 const isRejected = (name: string): Promise<void> =>
   rig.until(`an event for ${name}`, () => eventsAbout(name).some((text) => text.includes('the proxy rejects')));
@@ -35,6 +38,10 @@ describeWith(installed('/usr/sbin/haproxy'))('objects that a real proxy rejects'
       rig.namespace(namespace);
       await rig.serve(namespace, 'web');
     }
+    rig.server.seed(services, {
+      metadata: { namespace: 'kube-system', name: 'ingress' },
+      spec: { ports: [] },
+    } as never);
     gatewayCases.class('coxswain');
     cases.ingress('first', { 'use-regex': 'true' }, { path: re2Only });
     await rig.start();
@@ -64,6 +71,8 @@ describeWith(installed('/usr/sbin/haproxy'))('objects that a real proxy rejects'
     }
     expect(await cases.status('admin')).toBe(403);
     expect(eventsAbout('admin')).toEqual([]);
+    await rig.until('an address', () => addresses('admin').length > 0);
+    expect(addresses('large')).toEqual([]);
   });
 
   test('on a shared host, only the paths of the Ingress at fault are closed', async () => {
