@@ -5,6 +5,7 @@ import type { RouteRule } from './types.ts';
 
 /** HAProxy retries no other status. */
 const retriableStatuses = [401, 403, 404, 408, 425, 500, 501, 502, 503, 504];
+const releaseDelayMs = 1_000;
 const usualConnectTimeoutMs = 2_000;
 
 /** Returns why the proxy cannot retry as the rule says. */
@@ -40,7 +41,8 @@ export function withAttempts(backend: Backend, { timeouts, retry }: RouteRule): 
     protocol: next.protocol === 'h2c' || next.protocol === 'h2' ? 'h2c' : 'http',
     deadlineMs: requestMs,
     retries: { count: 0, failures: [], statuses: [] },
-    next: { ...next, endsWithClient: true },
+    // HAProxy 2 does not notice that the first backend has given up, so a slightly longer timeout frees the server.
+    next: { ...next, endsWithClient: true, serverTimeoutMs: requestMs + releaseDelayMs },
   };
 }
 
