@@ -24,7 +24,7 @@ export type PackageGroup = keyof typeof groupSuites;
 
 /** The security updates of the nodes' release. Older Debian releases only provide old versions of nginx. */
 export const securitySuite = 'trixie-security';
-/** Debian's next release, from which nodes take containerd 2 and kubectl. */
+/** Debian's next release, from which nodes take containerd 2, the CNI plugins and kubectl. */
 export const testingSuite = 'forky';
 
 export interface PinnedGroup {

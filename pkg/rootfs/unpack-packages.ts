@@ -30,7 +30,7 @@ export const excludedFiles = [
     .split(' ')
     .map((name) => `sbin/${name}`),
   ...['libexec/nfsrahead', 'lib/systemd/system-generators'],
-  ...extraCniPlugins.map((name) => `lib/cni/${name}`),
+  ...[...extraCniPlugins, 'dummy', 'tap'].map((name) => `lib/cni/${name}`),
   // BusyBox is compiled with the other kernel headers.
   ...['drm', 'rdma', 'sound', 'video', 'xen'].map((name) => `include/${name}`),
   ...'alpha hppa loongarch64 m68k mips* powerpc* riscv64 s390x sh4 sparc64'
