@@ -49,26 +49,26 @@ jobs:
       # Nodes mount overlays, which cannot be stored on the container's own overlay.
       volumes: [/tmp, /var/tmp, '/lib/modules:/lib/modules:ro']
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - run: git config --system --add safe.directory '*'
       # Ubuntu's kernel restricts the user namespaces of ordinary users, also in a container.
       - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - if: matrix.history
         run: git fetch --unshallow
       - if: matrix.go
-        uses: actions/setup-go@v6
+        uses: actions/setup-go@v7
         with:
           go-version: '1.27'
           cache: false
       - if: matrix.micromamba
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
       - if: matrix.languages
-        uses: actions/setup-python@v6
+        uses: actions/setup-python@v7
       - if: matrix.languages
-        uses: actions/setup-java@v5
+        uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -83,7 +83,7 @@ jobs:
         env:
           # Two oracles need one particular version of Go.
           GOTOOLCHAIN: auto
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: results-${{ matrix.stage }}
@@ -95,8 +95,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -114,8 +114,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -127,7 +127,7 @@ jobs:
           sudo apparmor_parser -r /etc/apparmor.d/coxswain
           sudo loginctl enable-linger "$USER"
       - run: make ecosystem
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: ecosystem

@@ -26,8 +26,8 @@ jobs:
       matrix:
         os: [macos-latest, windows-latest]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -47,8 +47,8 @@ jobs:
     env:
       XDG_STATE_HOME: /home/runner/state
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -72,8 +72,8 @@ jobs:
       matrix:
         driver: [namespaces, docker]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -91,7 +91,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./deploy/action
         id: cluster
         with:
@@ -120,12 +120,12 @@ jobs:
       # Nodes mount overlays, which cannot be stored on the container's own overlay.
       volumes: [/tmp, /var/tmp, '/lib/modules:/lib/modules:ro']
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - run: git config --system --add safe.directory '*'
       # Ubuntu's kernel restricts the user namespaces of ordinary users, also in a container.
       - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - run: .ci/run
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: results
