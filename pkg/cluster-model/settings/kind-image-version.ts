@@ -11,6 +11,7 @@ const digestsByMinor: Readonly<Record<string, readonly string[]>> = {
   35: ['07b2536e30b8', '05d7bcdefbda', '452d707d4862', '4613778f3cfc'],
   36: ['099e049362a1', '3489c7674813'],
   37: ['a1ed56cfb0e7', 'aabfbaf916de'],
+  38: ['c5e78f4b27a6'],
 };
 
 /** Returns the minor version of Kubernetes in a node image: that of its tag, or else that of its digest. */
