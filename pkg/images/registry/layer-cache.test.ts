@@ -1,5 +1,15 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
@@ -24,7 +34,7 @@ async function fetchLayer(node: string, name: string, { digest, mediaType }: Sam
   const [registry = '', repository = ''] = name.split('/');
   const kind = mediaType?.includes('manifest') === true ? 'manifests' : 'blobs';
   const found = await cache.get({ registry, repository, kind, reference: digest }, path.join(directory, node));
-  return found && readFileSync(found.file);
+  return found && ('file' in found ? readFileSync(found.file) : buffer(found.chunks));
 }
 
 /** Does what containerd does at the end of a download. */
@@ -102,4 +112,46 @@ test('a blob that exceeds the limit is not copied', async () => {
   store('a', layer);
   expect(await fetchLayer('b', 'r.test/app', layer)).toBeUndefined();
   expect(existsSync(path.join(directory, 'cache'))).toBe(false);
+});
+
+describe('a download that outlasts the wait for it', () => {
+  const request = { registry: 'r.test', repository: 'app', kind: 'blobs', reference: layer.digest } as const;
+  const inStore = (name: string): string => path.join(directory, 'a', name);
+
+  /** Lets node a download the first bytes, and returns the response to node b. */
+  async function followFirstBytes(silenceMsMax: number): Promise<AsyncIterable<Buffer>> {
+    const patience = { stalledMsMax: 60_000, holdMsMax: 0, silenceMsMax };
+    cache = new LayerCache(path.join(directory, 'cache'), 2 ** 20, silentLogger, patience);
+    await fetchLayer('a', 'r.test/app', layer);
+    mkdirSync(inStore('ingest/1'), { recursive: true });
+    mkdirSync(inStore('blobs/sha256'), { recursive: true });
+    writeFileSync(inStore('ingest/1/ref'), `k8s.io/1/layer-${layer.digest}`);
+    writeFileSync(inStore('ingest/1/data'), layer.bytes.subarray(0, 10));
+    const content = await cache.get(request, path.join(directory, 'b'));
+    if (content === undefined || 'file' in content) throw new Error('the second node does not follow the download');
+    return content.chunks;
+  }
+
+  test('reaches the second node as it arrives', async () => {
+    const received: Buffer[] = [];
+    for await (const chunk of await followFirstBytes(60_000)) {
+      if (received.push(chunk) > 1) continue;
+      appendFileSync(inStore('ingest/1/data'), layer.bytes.subarray(10));
+      renameSync(inStore('ingest/1/data'), blobFile(inStore('blobs/sha256'), layer.digest));
+    }
+    expect(Buffer.concat(received)).toEqual(layer.bytes);
+    while (!isCached('r.test/app', layer)) await delay(10);
+  });
+
+  test('is cut off if it stalls', async () => {
+    await expect(buffer(await followFirstBytes(200))).rejects.toThrow('has stalled');
+  });
+
+  test('is cut off if the first node has completed another file', async () => {
+    const chunks = (await followFirstBytes(60_000))[Symbol.asyncIterator]();
+    await chunks.next();
+    store('a', layer);
+    await expect(chunks.next()).rejects.toThrow('started its download again');
+    while (!isCached('r.test/app', layer)) await delay(10);
+  });
 });

@@ -1,5 +1,5 @@
-import { constants, existsSync } from 'node:fs';
-import { link, mkdir, open, readdir, readFile, rm, stat, utimes } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { link, mkdir, open, readFile, rm, stat, utimes } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage, ifMissing, ignoreErrno } from '../../base/errors.ts';
@@ -9,7 +9,8 @@ import { cacheDirectory, type Environment } from '../../host/host-user.ts';
 import { userCacheFiles } from '../../cluster-model/state/layout.ts';
 import { writeBlob } from '../oci/blob-writer.ts';
 import { blobFile, childrenOf, hasDigest, manifestBytesMax, parseOciManifest } from '../oci/oci.ts';
-import type { Content, ContentRequest } from './registry-api.ts';
+import { downloadedBytes, followDownload, storedBlobPath, untrustedFileFlags } from './node-download.ts';
+import type { ArrivingContent, Content, ContentRequest } from './registry-api.ts';
 import { trimLayers } from './trim-layers.ts';
 
 type Blob = ContentRequest & { readonly registry: string };
@@ -24,27 +25,23 @@ interface Download {
 const downloadsMax = 2_000;
 /** How long a node is watched for a blob while no byte of it arrives. */
 const idleMsMax = 120_000;
-/** How long a node waits for another node's download that makes no progress. */
-const stalledMsMax = 3_000;
-/** containerd 1.7 gives up on a registry that sends no headers for 30 s. */
-const holdMsMax = 25_000;
 
-/** Returns how many bytes of a blob containerd has downloaded, or undefined when it is not downloading it. */
-async function downloadedBytes(store: string, digest: string): Promise<number | undefined> {
-  const ingests = path.join(store, 'ingest');
-  for (const name of await readdir(ingests).catch(() => [])) {
-    const ref = path.join(ingests, name, 'ref');
-    const info = await stat(ref).catch(() => undefined);
-    if (info?.isFile() !== true || info.size > 4096) continue;
-    if ((await readFile(ref, 'utf8').catch(() => '')).endsWith(digest))
-      return (await stat(path.join(ingests, name, 'data')).catch(() => undefined))?.size;
-  }
-  return undefined;
+/** How long a node waits for another node's download. */
+export interface Patience {
+  /** If the download makes no progress for this long, the node starts its own. */
+  readonly stalledMsMax: number;
+  /** After this time, the node gets the bytes as they arrive. containerd waits only 30 s for the headers. */
+  readonly holdMsMax: number;
+  /** If no more bytes arrive for this long, the response is cut off, and containerd asks the registry for the rest. */
+  readonly silenceMsMax: number;
 }
+
+const defaultPatience: Patience = { stalledMsMax: 3_000, holdMsMax: 20_000, silenceMsMax: 15_000 };
 
 /**
  * Shares pulled blobs between nodes and clusters. It never contacts a registry: when a node asks for a blob that is not
- * here, the node's containerd downloads it, and the cache copies it from that node's content store.
+ * here, the node's containerd downloads it, and the cache copies it from that node's content store. Other
+ * nodes wait for that copy, or follow a long download as it arrives.
  *
  * A blob is served only under a repository that it was pulled from, and the cache resolves no name. A node therefore
  * gets a private layer only after the registry has accepted the node's credentials for that repository.
@@ -56,10 +53,12 @@ export class LayerCache {
   readonly #directory: string;
   readonly #bytesMax: number;
   readonly #logger: Logger;
+  readonly #patience: Patience;
   readonly #downloads = new Map<string, Download>();
   #trimming: Promise<void> = Promise.resolve();
   #isTrimQueued = false;
-  constructor(directory: string, bytesMax: number, logger: Logger) {
+  constructor(directory: string, bytesMax: number, logger: Logger, patience = defaultPatience) {
+    this.#patience = patience;
     this.#directory = directory;
     this.#bytesMax = bytesMax;
     this.#logger = logger;
@@ -108,11 +107,16 @@ export class LayerCache {
    * Returns a blob for the node whose content store is `store`, after waiting for another node that is downloading it.
    * Returns undefined when this node has to download it.
    */
-  async get(blob: Blob, store: string): Promise<Content | undefined> {
+  async get(blob: Blob, store: string): Promise<Content | ArrivingContent | undefined> {
     const file = this.#file(blob);
-    for (const [key, download] of this.#downloads)
-      if (key.startsWith(`${file} `) && download.store !== store && !existsSync(file))
-        await this.#await(download, blob);
+    const { reference: digest } = blob;
+    const deadlineMs = performance.now() + this.#patience.holdMsMax;
+    for (const [key, download] of this.#downloads) {
+      if (!key.startsWith(`${file} `) || download.store === store || existsSync(file)) continue;
+      if ((await this.#await(download, blob, deadlineMs)) === 'running' && blob.kind === 'blobs') {
+        return { digest, chunks: followDownload(download.store, digest, this.#patience.silenceMsMax) };
+      }
+    }
     const content = await this.find(blob);
     if (content === undefined) {
       await rm(file, { force: true }).catch(ignoreErrno('EROFS'));
@@ -123,16 +127,23 @@ export class LayerCache {
     return content;
   }
 
-  async #await({ store, done }: Download, { reference }: Blob): Promise<void> {
-    const startedMs = performance.now();
-    let [bytes, changedMs] = [undefined as number | undefined, startedMs];
-    while (performance.now() - changedMs < stalledMsMax && performance.now() - startedMs < holdMsMax) {
-      if (await Promise.race([done.then(() => true), delay(100, false)])) return;
+  async #await(
+    { store, done }: Download,
+    { reference }: Blob,
+    deadlineMs: number,
+  ): Promise<'ended' | 'stalled' | 'running'> {
+    let bytes: number | undefined;
+    let changedMs = performance.now();
+    while (performance.now() - changedMs < this.#patience.stalledMsMax) {
+      if (await Promise.race([done.then(() => true), delay(100, false)])) return 'ended';
       const now = await downloadedBytes(store, reference);
       // A blob that is complete on the node is being copied.
-      if (now !== bytes || existsSync(blobFile(path.join(store, 'blobs/sha256'), reference)))
-        [bytes, changedMs] = [now, performance.now()];
+      if (now === bytes && !existsSync(storedBlobPath(store, reference))) continue;
+      if (performance.now() > deadlineMs) return 'running';
+      bytes = now;
+      changedMs = performance.now();
     }
+    return 'stalled';
   }
 
   #watch(blob: Blob, store: string, isRequested: boolean): void {
@@ -152,7 +163,7 @@ export class LayerCache {
    */
   async #collect(blob: Blob, store: string, isRequested: boolean): Promise<void> {
     const { reference: digest } = blob;
-    const [onNode, content] = [blobFile(path.join(store, 'blobs/sha256'), digest), blobFile(this.#blobs(blob), digest)];
+    const [onNode, content] = [storedBlobPath(store, digest), blobFile(this.#blobs(blob), digest)];
     let [bytes, changedMs] = [undefined as number | undefined, performance.now()];
     while (!existsSync(onNode) || !(isRequested || existsSync(content))) {
       const idleMs = performance.now() - changedMs;
@@ -166,7 +177,7 @@ export class LayerCache {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     // A copy and not a link, and always verified: a privileged pod can write to its node's store.
     if (isRequested) {
-      const file = await open(onNode, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+      const file = await open(onNode, untrustedFileFlags);
       const copy = await writeBlob(this.#blobs(blob), file.createReadStream({ highWaterMark: 1024 * 1024 }), digest);
       if (copy.digest !== digest) throw new Error("the node's copy has a different digest");
     }

@@ -30,6 +30,12 @@ export interface Content {
   readonly mediaType?: string | undefined;
 }
 
+/** A blob that is still being downloaded, so its size is unknown. The client verifies its digest. */
+export interface ArrivingContent {
+  readonly digest: string;
+  readonly chunks: AsyncIterable<Buffer>;
+}
+
 export function isRepositoryName(name: string): boolean {
   return name.length <= 255 && name.split('/').every((part) => /^[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*$/.test(part));
 }
@@ -59,8 +65,16 @@ export function registryListener(
   };
 }
 
-/** Responds to GET or HEAD with a file. Supports the range requests of resumed downloads. */
-export async function sendContent(request: IncomingMessage, response: ServerResponse, content: Content): Promise<void> {
+/** Responds to GET or HEAD with a file, also to the range requests of resumed downloads, or to GET with a whole stream. */
+export async function sendContent(
+  request: IncomingMessage,
+  response: ServerResponse,
+  content: Content | ArrivingContent,
+): Promise<void> {
+  if ('chunks' in content) {
+    response.writeHead(200, { 'content-type': 'application/octet-stream', 'docker-content-digest': content.digest });
+    return pipeline(content.chunks, response);
+  }
   const file = await open(content.file);
   try {
     const { size } = await file.stat();
