@@ -1,4 +1,4 @@
-// Puts coxswain, kind, docker and kubectl on the PATH. It uses only the runner's own Node.js and npm, because the job
+// Puts coxswain, kind, docker and kubectl on the PATH. It uses neither the job's Node.js nor its npm, because the job
 // may have other versions, or none.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -71,6 +71,30 @@ function downloadVerified(url, file, sha256) {
 }
 
 /**
+ * Returns an executable of the Node.js that Coxswain needs. Runners start actions with an older one, so this is usually
+ * the pinned download, which the nodes then run too.
+ * @type {(root: string) => string}
+ */
+function provideNodejs(root) {
+  const pins = readFileSync(path.join(root, 'deploy/images/nodejs.sha256'), 'utf8');
+  const pin = new RegExp(`^(\\w{64})  (node-v([\\d.]+)-linux-${process.arch})\\.tar\\.gz$`, 'm');
+  const [, sha256, name = '', version = ''] = pin.exec(pins) ?? [];
+  if (Number.parseInt(process.versions.node) >= Number.parseInt(version)) return process.execPath;
+  // actions/setup-node may have left this version here.
+  const cached = path.join(runnerVariable('RUNNER_TOOL_CACHE'), 'node', version, process.arch);
+  if (existsSync(`${cached}.complete`)) return path.join(cached, 'bin/node');
+
+  const directory = mkdtempSync(path.join(runnerVariable('RUNNER_TEMP'), 'coxswain-nodejs-'));
+  const archive = path.join(directory, `${name}.tar.gz`);
+  const mirror = process.env['NODEJS_ORG_MIRROR']?.replace(/\/$/, '') || 'https://nodejs.org/dist';
+  print(`Downloading Node.js ${version}`);
+  downloadVerified(`${mirror}/v${version}/${name}.tar.gz`, archive, sha256);
+  run(['tar', '-xzf', archive, '-C', directory, '--no-same-owner', `${name}/bin/node`, `${name}/LICENSE`]);
+  rmSync(archive);
+  return path.join(directory, name, 'bin/node');
+}
+
+/**
  * If the workflow names the tag of a published release, installs its two archives, and returns the main script.
  * @type {(root: string) => string | undefined}
  */
@@ -101,9 +125,9 @@ function installRelease(root) {
 
 /**
  * Builds Coxswain unless it is built, released or cached, and returns its main script.
- * @type {(root: string, key: string) => Promise<string>}
+ * @type {(root: string, key: string, nodejs: string) => Promise<string>}
  */
-async function provideBuild(root, key) {
+async function provideBuild(root, key, nodejs) {
   const dist = path.join(root, 'dist');
   const start = path.join(dist, 'coxswain/start.cjs');
   if (existsSync(start)) return start;
@@ -113,7 +137,7 @@ async function provideBuild(root, key) {
   if (await restoreDirectory(key, dist)) return start;
   // The executable of esbuild is an optional dependency.
   runNpm(['ci', '--omit=dev', '--include=optional', '--no-global'], root);
-  run([process.execPath, 'deploy/build/build.mjs', 'programs'], { cwd: root, env: ownEnvironment() });
+  run([nodejs, 'deploy/build/build.mjs', 'programs'], { cwd: root, env: ownEnvironment() });
   await saveDirectory(key, dist);
   return start;
 }
@@ -148,7 +172,8 @@ function downloadKubectl(version) {
  * @type {(root: string, options: { buildKey: string, withDocker: boolean }) => Promise<string>}
  */
 export async function installCommands(root, { buildKey, withDocker }) {
-  const coxswain = [process.execPath, await provideBuild(root, buildKey)];
+  const nodejs = provideNodejs(root);
+  const coxswain = [nodejs, await provideBuild(root, buildKey, nodejs)];
   const bin = path.join(runnerVariable('RUNNER_TEMP'), 'coxswain-bin');
   mkdirSync(bin, { recursive: true });
   writeScript(path.join(bin, 'coxswain'), coxswain);

@@ -2,22 +2,15 @@
 # Usage: build-standalone.sh COMMAND-ARCHIVE NODE-ARCHIVE OUT ROOTFS
 #
 # Writes OUT/coxswain-linux-ARCH-VERSION.tar.gz, for hosts without Node.js, and prints its path. It has the two npm
-# archives as npm would install them, and the Node.js that runs this script. The nodes' own Node.js cannot take that
-# place, because it reads its built-in modules from absolute paths. Exits with 77 if this one cannot be moved either.
+# archives as npm would install them, and the Node.js of the nodes. Exits with 77 if that has come without its license.
 set -euo pipefail
 umask 022
 here=$(dirname "$(readlink -f "$0")")
-nodejs=$(readlink -f "$(node -p process.execPath)")
-prefix=${nodejs%/bin/*}
-license=$prefix/LICENSE
-[ -e "$license" ] || license=$prefix/share/doc/nodejs/LICENSE
-leave_out() {
-  echo "Warning: the standalone archive is left out, because $1" >&2
+nodejs=$4/usr/bin/node license=$4/usr/share/doc/nodejs/LICENSE
+if [ ! -e "$license" ]; then
+  echo "Warning: the standalone archive is left out, because this host's Node.js was installed without its license" >&2
   exit 77
-}
-is_shared='Object.entries(process.config.variables).some(([name, is]) => name.startsWith("node_shared") && is === true)'
-if [ "$(node -p "$is_shared")" = true ]; then leave_out "$nodejs is not a build from nodejs.org"; fi
-[ -e "$license" ] || leave_out "the license of Node.js is not in $prefix"
+fi
 
 platform=linux-$(node -p process.arch)
 archive=$3/coxswain-$platform-$(node -p 'require(process.argv[1]).version' "$here/../../package.json").tar.gz

@@ -35,7 +35,7 @@ class PackageProvisioner < Vagrant.plugin('2', :provisioner)
   def build_package
     machine.ui.info('Package: not built yet; building it here, which takes a few minutes')
     upload_sources
-    variables = %w[DEBIAN_MIRROR DEBIAN_SECURITY_MIRROR DEBIAN_SNAPSHOT]
+    variables = %w[DEBIAN_MIRROR DEBIAN_SECURITY_MIRROR DEBIAN_SNAPSHOT NODEJS_ORG_MIRROR]
     mirrors = variables.map { |name| "#{name}=#{ENV.fetch(name, '').shellescape}" }.join(' ')
     machine.communicate.sudo("#{mirrors} bash /var/tmp/build_package.sh") { |_, text| machine.ui.detail(text.chomp, prefix: false) }
     download_package

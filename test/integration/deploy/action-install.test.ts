@@ -1,11 +1,14 @@
-/** Runs the action on a runner whose PATH is empty, with a mock of GitHub's releases and a stand-in for Coxswain. */
+/** Runs the action on a runner with only tar on its PATH, with a mock of GitHub's releases and a stand-in for Coxswain. */
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { must } from '../../../pkg/base/assert.ts';
+import { findExecutable } from '../../../pkg/host/find-executable.ts';
 import { runCommand } from '../../../pkg/host/run-command.ts';
 import { packFiles } from '../../../deploy/package/npm-archive.ts';
 
@@ -62,20 +65,28 @@ beforeEach(async () => {
   assets.set('SHA256SUMS', sums.join(''));
 });
 
-async function installAt(ref: string): Promise<{ readonly log: string; readonly isInstalled: boolean }> {
+async function installAt(
+  ref: string,
+  nodejsPin = `${'0'.repeat(64)}  node-v26.0.0-linux-${process.arch}.tar.gz`,
+): Promise<{ readonly log: string; readonly isInstalled: boolean }> {
   const root = temporaryDirectory('action-');
   cpSync(path.resolve(__dirname, '../../../deploy/action'), path.join(root, 'deploy/action'), { recursive: true });
   writeFiles(root, {
     'package.json': JSON.stringify({ name: 'coxswain', version: '3.0.0' }),
+    'deploy/images/nodejs.sha256': nodejsPin,
     'package-lock.json': JSON.stringify({ lockfileVersion: 3, packages: {} }),
     'deploy/build/build.mjs': `import fs from 'node:fs';
       fs.mkdirSync('dist/coxswain', { recursive: true });
       fs.writeFileSync('dist/coxswain/start.cjs', 'console.log("built from sources")');`,
     [`tools/kubectl/v1.35.0/${process.arch}/kubectl`]: '',
   });
+  mkdirSync(path.join(root, 'path-entry'));
+  for (const tool of ['tar', 'gzip'])
+    symlinkSync(must(findExecutable(tool), tool), path.join(root, 'path-entry', tool));
   const env = {
-    ...{ PATH: path.join(root, 'empty'), HOME: root, XDG_CACHE_HOME: root, INPUT_INSTALL_ONLY: 'true' },
+    ...{ PATH: path.join(root, 'path-entry'), HOME: root, XDG_CACHE_HOME: root, INPUT_INSTALL_ONLY: 'true' },
     INPUT_KUBECTL_VERSION: 'v1.35.0',
+    NODEJS_ORG_MIRROR: `${origin}/assets`,
     ...{ RUNNER_TEMP: root, RUNNER_TOOL_CACHE: path.join(root, 'tools'), ACTIONS_RESULTS_URL: '' },
     ...{ GITHUB_PATH: path.join(root, 'path'), GITHUB_STATE: path.join(root, 'state') },
     ...{ GITHUB_SERVER_URL: origin, GITHUB_ACTION_REPOSITORY: 'example/coxswain', GITHUB_ACTION_REF: ref },
@@ -117,4 +128,29 @@ test("at a branch, it builds with the runner's own npm", async () => {
   const { log } = await installAt('main');
   expect(log).toContain('built from sources');
   expect(log).not.toContain('Downloading');
+});
+
+describe("if the runner's Node.js is too old", () => {
+  const name = `node-v99.0.0-linux-${process.arch}`;
+  let sha256 = '';
+  beforeEach(() => {
+    const directory = temporaryDirectory('nodejs-');
+    const program = `#!/bin/sh\necho the pinned Node.js\nexec '${process.execPath}' "$@"`;
+    writeFiles(directory, { [`${name}/bin/node`]: program, [`${name}/LICENSE`]: '' });
+    const archive = execFileSync('tar', ['-cz', '--mode=755', '-C', directory, name]);
+    assets.set(`v99.0.0/${name}.tar.gz`, archive);
+    sha256 = createHash('sha256').update(archive).digest('hex');
+  });
+
+  test('Coxswain runs on the pinned one', async () => {
+    const { log } = await installAt('v3.0.0', `${sha256}  ${name}.tar.gz`);
+    expect(log).toContain('the pinned Node.js\nreleased');
+    expect(log).not.toContain('::error::');
+  });
+
+  test('it installs nothing if that download was changed', async () => {
+    const { log, isInstalled } = await installAt('v3.0.0', `${'0'.repeat(64)}  ${name}.tar.gz`);
+    expect(log).toContain(`${name}.tar.gz does not match its checksum`);
+    expect(isInstalled).toBe(false);
+  });
 });

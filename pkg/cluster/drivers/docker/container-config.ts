@@ -55,8 +55,15 @@ function bindsOf(mounts: readonly HostMount[]): Docker.MountConfig {
 /** Returns the variables with which a container downloads as the host would. */
 export function downloadVariables(env: Environment): readonly string[] {
   const proxies = proxyVariables(env, { noProxy: [] });
-  const { DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE, DEBIAN_SNAPSHOT } = env;
-  const variables = { ...proxies, DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE, DEBIAN_SNAPSHOT };
+  const { DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE, DEBIAN_SNAPSHOT, NODEJS_ORG_MIRROR } = env;
+  const variables = {
+    ...proxies,
+    DEBIAN_MIRROR,
+    DEBIAN_SECURITY_MIRROR,
+    DEBIAN_ARCHIVE,
+    DEBIAN_SNAPSHOT,
+    NODEJS_ORG_MIRROR,
+  };
   return Object.entries(variables).flatMap(([name, value]) => (value ? [`${name}=${value}`] : []));
 }
 
