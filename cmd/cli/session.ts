@@ -3,7 +3,7 @@ import path from 'node:path';
 import { type Advice, type ClusterSelector, formatAdvice } from '../../pkg/base/advice.ts';
 import { protectHomeDirectories } from '../../pkg/cluster/home-directories.ts';
 import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
-import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
+import { mainScript } from '../../pkg/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/host/find-executable.ts';
 import { defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
@@ -68,7 +68,7 @@ export class Session {
     const directory = selector !== undefined && 'stateDirectory' in selector ? selector.stateDirectory : '';
     if (path.basename(directory) !== defaultStateDirectory || findExecutable('coxswain') !== undefined)
       return undefined;
-    const [, script = ''] = builtInCommand(this.#bundle, []);
+    const script = mainScript(this.#bundle);
     return ['node', shortPath(script)];
   }
 

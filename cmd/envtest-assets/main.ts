@@ -6,6 +6,7 @@ import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.
 import { assetDirectory, writeScripts } from '../../pkg/embedded/envtest/asset-directory.ts';
 import { assetScripts } from '../../pkg/embedded/envtest/asset-scripts.ts';
 import { envtestAssetsOptions } from './options.ts';
+import { nodejsSetupLines } from '../../pkg/host/own-nodejs.ts';
 
 /** Prefers start.cjs, which loads a single component and starts faster than the combined bundle. */
 function startFile(): string {
@@ -35,7 +36,13 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(envtestAssetsOptions, argv);
   const controllers = options.bool('controllers') ? '*' : '';
   const kubernetesVersion = parseKubernetesVersion('--kubernetes-version', options.optional('kubernetes-version'));
-  const scripts = assetScripts({ node: process.execPath, start: startFile(), controllers, kubernetesVersion });
+  const scripts = assetScripts({
+    node: process.execPath,
+    setupLines: nodejsSetupLines(),
+    start: startFile(),
+    controllers,
+    kubernetesVersion,
+  });
   const directory = path.resolve(options.optional('directory') ?? assetDirectory(cacheDirectory(process.env), scripts));
   writeScripts(directory, scripts);
   process.stdout.write(`${directory}\n`);

@@ -20,6 +20,7 @@ import type { BuildTarget } from './build-target.ts';
 import { builderSockets, withShortPath } from './socket-paths.ts';
 import { EngineStore } from './store/engine-store.ts';
 import { canShareStores } from './store/store-pool.ts';
+import { hostServiceEnvironment } from '../host/cluster-environment.ts';
 
 /** What the service has in addition to Docker's API. */
 export const serviceRoutes = {
@@ -68,7 +69,12 @@ function spawnEngineService({ stateDirectory, bundle, env }: BuildTarget): Child
   const log = openSync(new BuildCache(stateDirectory).pathOf(cacheParts.log), 'a');
   const flag = `--state-dir=${path.resolve(stateDirectory)}`;
   const [program, ...args] = lastingCommand(builtInCommand(bundle, ['internal', 'build-engine', flag]));
-  const child = spawn(program, args, { cwd: '/', env, detached: true, stdio: ['ignore', log, log] });
+  const child = spawn(program, args, {
+    cwd: '/',
+    env: hostServiceEnvironment(env),
+    detached: true,
+    stdio: ['ignore', log, log],
+  });
   closeSync(log);
   child.unref();
   return child;

@@ -4,11 +4,17 @@ import type { CommandOptions, CommandResult } from '../cluster-model/contracts/n
 import { transientFiles } from '../cluster-model/state/layout.ts';
 import { provideConnectionFile } from './connection.ts';
 import { runCommand } from './run-command.ts';
+import { nodejsCommand } from './own-nodejs.ts';
 
-/** The command line that runs `coxswain ARGS` of an installation. start.cjs loads only the subcommand's code. */
-export function builtInCommand(bundle: string, args: readonly string[]): readonly [program: string, ...args: string[]] {
+/** The script that runs the commands of an installation. start.cjs loads only the subcommand's code. */
+export function mainScript(bundle: string): string {
   const start = path.join(bundle.replace(/\.cjs$/, ''), 'start.cjs');
-  return [process.execPath, existsSync(start) ? start : bundle, ...args];
+  return existsSync(start) ? start : bundle;
+}
+
+/** The command line that runs `coxswain ARGS` of an installation. */
+export function builtInCommand(bundle: string, args: readonly string[]): readonly [program: string, ...args: string[]] {
+  return [...nodejsCommand(), mainScript(bundle), ...args];
 }
 
 export type Kubectl = (args: readonly string[], options?: Pick<CommandOptions, 'input'>) => Promise<CommandResult>;

@@ -15,6 +15,7 @@ import { withStandardUmask } from './standard-umask.ts';
 import { syncTreesCommand } from './sync-trees.ts';
 import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
 import { sandboxOf, cacheOf } from '../cluster-model/state/layout.ts';
+import { inheritOnly } from './cluster-environment.ts';
 
 /** A program and its arguments. */
 export type Command = readonly [string, ...string[]];
@@ -110,7 +111,7 @@ export class Toolbox {
   async run(command: readonly string[], options: ToolOptions = {}): Promise<CommandResult> {
     const start = (wanted: readonly string[], settings?: HostCommandOptions): Promise<CommandResult> => {
       const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(wanted)];
-      return runCommand(program, args, settings);
+      return runCommand(program, args, { ...settings, env: { ...inheritOnly('PATH', 'TMPDIR'), ...settings?.env } });
     };
     const result = await start(command, options);
     // If even `true` fails, the toolbox itself does not work.

@@ -8,8 +8,14 @@ import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
 import { findExecutable, findExecutables } from '../../../pkg/host/find-executable.ts';
 import { batchQuote, shellArgument } from '../../../pkg/base/shell/quote.ts';
+import { nodejsSetupLines } from '../../../pkg/host/own-nodejs.ts';
 
 const marker = 'Written by coxswain kind --install.';
+
+/** Returns the lines of a shell script that set $node. */
+function nodeLines(node: string): readonly string[] {
+  return [...nodejsSetupLines(), `node=${shellArgument(node)}`, '[ -x "$node" ] || node=node'];
+}
 
 /** Returns the name and the text of a script that runs `command`. It survives the removal of this Node.js version. */
 export function kindScript(platform: string, node: string, command: string): readonly [name: string, text: string] {
@@ -24,7 +30,7 @@ export function kindScript(platform: string, node: string, command: string): rea
     ];
     return ['kind.cmd', [...lines, `%node% ${script} kind %*`, ''].join('\r\n')];
   }
-  const lines = ['#!/bin/sh', `# ${marker}`, `node=${shellArgument(node)}`, '[ -x "$node" ] || node=node'];
+  const lines = ['#!/bin/sh', `# ${marker}`, ...nodeLines(node)];
   return ['kind', [...lines, `exec "$node" ${shellArgument(command)} kind "$@"`, ''].join('\n')];
 }
 
@@ -46,8 +52,7 @@ case "$1 $2" in
   'top '* | 'attach '* | 'wait '* | 'rename '* | 'commit '* | 'export '* | 'diff '*) ;;
   *) case $* in *container:*) ;; *) [ -z "$docker" ] || exec "$docker" "$@" ;; esac ;;
 esac
-node=${shellArgument(node)}
-[ -x "$node" ] || node=node
+${nodeLines(node).join('\n')}
 exec "$node" ${shellArgument(command)} kind __docker "$docker" "$@"
 `;
 }

@@ -14,14 +14,14 @@ import { Progress } from '../../cluster-model/contracts/progress.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { ownInstallation } from '../../host/package-directory.ts';
 import { Clusters } from '../clusters.ts';
+import { hostServiceEnvironment } from '../../host/cluster-environment.ts';
 
 /** A shell waits with little memory. In the background it is no descendant of the owner, whose tree an IDE may kill. */
 const waitInBackground = '(read -r line || exec "$@") <&3 &';
 
 function spawnReaper({ bundle, env }: ClusterHost, reaperArgs: readonly string[]): ChildProcess {
   const [program, ...args] = builtInCommand(bundle, ['internal', 'reap', ...reaperArgs]);
-  // The options of a test runner can load files of the project, or wait for a debugger.
-  const options = { detached: true, cwd: path.parse(bundle).root, env: { ...env, NODE_OPTIONS: undefined } };
+  const options = { detached: true, cwd: path.parse(bundle).root, env: hostServiceEnvironment(env) };
   if (process.platform === 'win32') {
     return spawn(program, args, { ...options, windowsHide: true, stdio: ['pipe', 'ignore', 'ignore'] });
   }

@@ -5,6 +5,8 @@ import { batchQuote, shellQuote } from '../../base/shell/quote.ts';
 /** The values that are written into the scripts. */
 export interface AssetParts {
   readonly node: string;
+  /** The lines that a shell script needs before it runs `node`. */
+  readonly setupLines?: readonly string[];
   /** The entry point that dispatches to a subcommand. */
   readonly start: string;
   /** The default list of controllers, in the syntax of kube-controller-manager's --controllers. '' runs none. */
@@ -79,11 +81,11 @@ function versionLines({ node, start, kubernetesVersion }: AssetParts): readonly 
 /** Returns the three binaries that envtest expects in $KUBEBUILDER_ASSETS, by file name. */
 export function assetScripts(parts: AssetParts, platform = process.platform): Readonly<Record<string, string>> {
   if (platform === 'win32') return windowsScripts(parts);
-  const { node, start, controllers } = parts;
+  const { node, start, controllers, setupLines = [] } = parts;
   const args = '--emulated-version="$version" "$@"';
   const program = `exec ${shellQuote(node)} ${shellQuote(start)}`;
   const script = (...lines: readonly string[]): string =>
-    ['#!/bin/sh', '# Written by "coxswain envtest-assets".', ...lines, ''].join('\n');
+    ['#!/bin/sh', '# Written by "coxswain envtest-assets".', ...setupLines, ...lines, ''].join('\n');
   return {
     etcd: script(exitWithTest, `${program} etcd "$@"`),
     'kube-apiserver': script(

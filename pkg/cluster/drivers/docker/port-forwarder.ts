@@ -16,6 +16,7 @@ import { readValue } from '../../../host/proc.ts';
 import { RelayClient } from './relay.ts';
 import { forwarderFiles } from '../../../cluster-model/state/layout.ts';
 import { poll } from '../../../host/poll.ts';
+import { hostServiceEnvironment } from '../../../host/cluster-environment.ts';
 
 const exitWaitMs = 5_000;
 const allowMsMax = 60_000;
@@ -54,6 +55,7 @@ export class PortForwarder {
     // On Windows, a process keeps its working directory from being removed.
     const child = spawn(program, args, {
       cwd: tmpdir(),
+      env: hostServiceEnvironment(process.env),
       detached: true,
       windowsHide: true,
       stdio: ['ignore', log, log],

@@ -7,10 +7,11 @@ import type Docker from 'dockerode';
 import type { PortMapping } from '../../../cluster-model/config/port-mappings.ts';
 import { apiPort } from '../../../cluster-model/contracts/topology.ts';
 import { relayReady } from '../../../host-network/forwarding/relay-ports.ts';
-import { builtInCommand } from '../../../host/built-in-kubectl.ts';
+import { mainScript } from '../../../host/built-in-kubectl.ts';
 import { sandboxFiles, sandboxOf } from '../../../cluster-model/state/layout.ts';
 import { shortHash } from './container-config.ts';
 import { followEngine, hasStatus, unlessMissing } from './engine.ts';
+import { neededLibraryPath } from '../../../host/own-nodejs.ts';
 
 /** It has no files, so nothing is pulled. The container runs the host's Node.js. */
 const repo = 'coxswain/empty';
@@ -31,8 +32,11 @@ interface Relay {
 }
 
 function relayConfig(bundle: string, relay: Relay): Docker.ContainerCreateOptions {
-  const [node, start = ''] = builtInCommand(bundle, []);
-  const libraries = ['/usr', '/lib', '/lib64', '/nix/store'].filter((directory) => existsSync(directory));
+  const node = process.execPath;
+  const start = mainScript(bundle);
+  const libraryPath = neededLibraryPath();
+  const directories = new Set(['/usr', '/lib', '/lib64', '/nix/store', ...libraryPath.split(':')]);
+  const libraries = [...directories].filter((directory) => existsSync(directory));
   const mounts = [
     ...libraries.map((directory) => ({ Source: directory, Target: directory })),
     { Source: node, Target: '/node' },
@@ -43,6 +47,7 @@ function relayConfig(bundle: string, relay: Relay): Docker.ContainerCreateOption
     name: relay.name,
     Image: repo,
     Cmd: ['/node', '/listen.cjs', ...relay.args],
+    ...(libraryPath !== '' && { Env: [`LD_LIBRARY_PATH=${libraryPath}`] }),
     // The output then has no frames.
     Tty: true,
     StopSignal: 'SIGKILL',

@@ -18,6 +18,7 @@ import {
   type UplinkFirewall,
 } from '../../../host-network/uplink/uplink-firewall.ts';
 import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
+import { inheritOnly } from '../../../host/cluster-environment.ts';
 
 const startTimeoutMs = 20_000;
 const resolverFile = '/etc/resolv.conf';
@@ -49,7 +50,7 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
   const logFile = sandboxLog(root, 'uplink');
   // Every writer must append, because the log is emptied when it rotates.
   const log = openSync(logFile, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND);
-  const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log, 'pipe'] });
+  const child = spawn(program, args, { detached: true, env: inheritOnly('PATH'), stdio: ['ignore', log, log, 'pipe'] });
   closeSync(log);
   const readyPipe = child.stdio[3];
   let timer: NodeJS.Timeout | undefined;

@@ -8,17 +8,21 @@ import { sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts'
 import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
 import { isRoot } from '../../../host/user-namespace.ts';
 import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../../cluster-model/state/layout.ts';
+import { hostServiceEnvironment, inheritOnly } from '../../../host/cluster-environment.ts';
+import { nodejsCommand } from '../../../host/own-nodejs.ts';
+import type { Environment } from '../../../host/host-user.ts';
 
 function spawnDetached(
   paths: SandboxPaths,
   name: SandboxLog,
   command: Command,
-  { fds = [], env = {} }: { readonly fds?: readonly number[]; readonly env?: NodeJS.ProcessEnv } = {},
+  env: Environment,
+  fds: readonly number[] = [],
 ): void {
   const [program, ...args] = lastingCommand(command);
   const log = openSync(sandboxLog(paths.root, name), 'a');
   const stdio = ['ignore' as const, log, log, ...fds];
-  spawn(program, args, { detached: true, stdio, env: { ...process.env, ...env } }).unref();
+  spawn(program, args, { detached: true, stdio, env }).unref();
   closeSync(log);
 }
 
@@ -35,14 +39,14 @@ export function spawnInSandbox(
   const service = ['sh', path.join(paths.scripts, 'restart.sh'), path.join(paths.bin, 'coxswain'), ...args];
   const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], service);
   const parent: Command = [
-    process.execPath,
+    ...nodejsCommand(),
     path.join(binFiles.programs.pathIn(paths.bin), 'listen.cjs'),
     '--parent',
     `${fds.length}`,
   ];
-  // These processes verify no server outside the cluster, and extra CAs take a tenth of a second to load.
-  const env = { PATH: standardPath, LC_ALL: 'C.UTF-8', NODE_EXTRA_CA_CERTS: undefined };
-  spawnDetached(paths, name, isRoot() ? command : [...parent, ...command], { fds, env });
+  // The forwarder finds the user's other clusters through these two.
+  const env = { ...inheritOnly('HOME', 'XDG_STATE_HOME'), PATH: standardPath, LC_ALL: 'C.UTF-8' };
+  spawnDetached(paths, name, isRoot() ? command : [...parent, ...command], env, fds);
 }
 
 /**
@@ -56,5 +60,10 @@ export function spawnOnHost(paths: SandboxPaths, name: SandboxLog, args: readonl
   const stateDirectory = path.dirname(paths.root);
   const busybox = path.join(realpathSync(currentRootfs(cacheOf(stateDirectory))), 'usr/bin/busybox');
   const service = [busybox, 'sh', path.join(paths.scripts, 'restart.sh'), ...program];
-  spawnDetached(paths, name, new Toolbox(stateDirectory).enter(pid, ['pid'], service));
+  spawnDetached(
+    paths,
+    name,
+    new Toolbox(stateDirectory).enter(pid, ['pid'], service),
+    hostServiceEnvironment(process.env),
+  );
 }
