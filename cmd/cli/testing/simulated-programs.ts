@@ -2,7 +2,7 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import { create, extract } from 'tar';
+import { createSync, extractSync } from 'tar';
 import {
   simulatedChildPid,
   type ProgramCall,
@@ -87,7 +87,10 @@ export class SimulatedPrograms {
     const { files } = this.#host;
     // The caller closes its copies of the sockets once the process has started.
     const inherit = (port: number): unknown => setImmediate(() => this.kernel.listen(pid, port));
-    if (command.includes('forward')) inherit(Number(files.read(`${directory}/host-port`)));
+    if (command.includes('forward')) {
+      inherit(Number(files.read(`${directory}/host-port`)));
+      setImmediate(() => files.write(`${directory}/api.sock`));
+    }
     if (command.includes('--page-file'))
       inherit((JSON.parse(files.read(flagValue(command, '--page-file'))) as { port: number }).port);
     if (command.includes('uplink')) {
@@ -172,14 +175,14 @@ export class SimulatedPrograms {
 
   async #runTar({ argv, input, stdio }: ProgramCall): Promise<ProgramResult> {
     if (argv.includes('--extract')) {
-      extract({ cwd: flagValue(argv, '-C'), sync: true, preserveOwner: false }).end(await input);
+      extractSync({ cwd: flagValue(argv, '-C'), preserveOwner: false, input: await input });
       return {};
     }
     const listFile = flagValue(argv.toReversed(), '--files-from');
     const names = this.#host.files.read(listFile).split('\0').filter(Boolean);
     const filter = (name: string): boolean => !argv.includes(`--exclude=${name}`);
-    const archive = create({ cwd: flagValue(argv, '--chdir'), sync: true, portable: true, filter }, names);
-    writeSync(Number(stdio?.[1]), archive.read() ?? Buffer.alloc(0));
+    const archive = createSync({ cwd: flagValue(argv, '--chdir'), portable: true, filter }, names);
+    writeSync(Number(stdio?.[1]), Buffer.concat([...archive]));
     return {};
   }
 

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
+import { closeSync, existsSync, openSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
 import { lastingCommand } from '../../../host/lingering.ts';
@@ -7,7 +7,7 @@ import { currentRootfs } from '../../../host/rootfs.ts';
 import { sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
 import { isRoot } from '../../../host/user-namespace.ts';
-import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../../cluster-model/state/layout.ts';
+import { binFiles, cacheOf, sandboxFiles, sandboxLog, type SandboxLog } from '../../../cluster-model/state/layout.ts';
 import { hostServiceEnvironment, inheritOnly } from '../../../host/cluster-environment.ts';
 import { nodejsCommand } from '../../../host/own-nodejs.ts';
 import type { Environment } from '../../../host/host-user.ts';
@@ -36,6 +36,8 @@ export function spawnInSandbox(
   args: readonly string[],
   fds: readonly number[] = [],
 ): void {
+  // requireServices waits for the new one.
+  rmSync(sandboxFiles.apiSocket.pathIn(paths.root), { force: true });
   const service = ['sh', path.join(paths.scripts, 'restart.sh'), path.join(paths.bin, 'coxswain'), ...args];
   const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], service);
   const parent: Command = [

@@ -49,6 +49,7 @@ import { saveCluster } from './snapshots.ts';
 import { bringUpOptions, finishInterruptedShutdown, moveToVersion, versionsOfNodes } from '../../start-nodes.ts';
 import { KubeadmBootstrap, kubeadmKeyCount } from '../../../modes/kubeadm/kubeadm-bootstrap.ts';
 import { QuickBootstrap } from '../../../modes/quick/quick-cluster.ts';
+import { requireServices } from '../require-services.ts';
 
 type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
 
@@ -153,7 +154,9 @@ export class NamespacesBackend implements ClusterBackend {
       earlyKeyCount: driver.exists || spec.quick ? 0 : kubeadmKeyCount,
       etcdRecovery: recoversEtcd === true ? host.print : undefined,
     };
+    const startedMs = Date.now();
     const booted = await bootNodes(options, (images, detail) => driver.up(images, detail, options.shutDown));
+    await requireServices(sandboxOf(options.stateDirectory), driver.network, startedMs);
     const bootstrap = spec.quick ? new QuickBootstrap(options, booted) : new KubeadmBootstrap(options, booted);
     this.#boot = { nodes: booted.nodes, bootstrap };
     return bootstrap;
