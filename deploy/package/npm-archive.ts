@@ -2,9 +2,10 @@
  * The rules of npm's registry for an archive. npm does not document the limits, and neither "npm publish --dry-run" nor
  * Verdaccio applies them, so they come from the reports of other projects.
  */
+import { createReadStream, statSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { create, list } from 'tar';
+import { create, list, WriteEntry } from 'tar';
 
 /** Larger archives got 413 Payload Too Large: https://github.com/npm/documentation/issues/1691 */
 const archiveBytesMax = 200_000_000;
@@ -26,11 +27,8 @@ export interface NpmArchive {
   readonly problems: readonly string[];
 }
 
-/** A cache that forgets everything, so that tar writes each hard link as a file. */
-class NoLinkCache extends Map<`${number}:${number}`, string> {
-  override set(): this {
-    return this;
-  }
+async function* readLazily(file: string): AsyncGenerator<Buffer> {
+  yield* createReadStream(file);
 }
 
 /** Packs the files below `directory/package`, without entries for their directories. */
@@ -39,8 +37,13 @@ export async function packFiles(directory: string, file: string, gzipLevel: numb
   const names = entries
     .filter((entry) => !entry.isDirectory())
     .map((entry) => path.relative(directory, path.join(entry.parentPath, entry.name)));
-  const options = { gzip: { level: gzipLevel }, portable: true, mtime: new Date(0), linkCache: new NoLinkCache() };
-  create({ file, cwd: directory, sync: true, ...options }, names.sort());
+  // Given a path, tar would write a repeated hard link as a link, which npm rejects.
+  const files = names.sort().map((name) => {
+    const source = path.join(directory, name);
+    const { size, mode } = statSync(source);
+    return new WriteEntry({ path: name, size, mode: mode & 0o755, mtime: new Date(0) }, readLazily(source));
+  });
+  await create({ file, gzip: { level: gzipLevel }, portable: true }, files);
 }
 
 function manifestProblems(manifest: Manifest, paths: ReadonlySet<string>): readonly string[] {
@@ -58,24 +61,24 @@ function manifestProblems(manifest: Manifest, paths: ReadonlySet<string>): reado
 export async function inspectNpmArchive(file: string): Promise<NpmArchive> {
   const problems: string[] = [];
   const paths = new Set<string>();
-  const manifestChunks: Buffer[] = [];
+  let manifestText = '';
   await list({
     file,
     strict: true,
-    onReadEntry(entry) {
+    async onEntry(entry) {
       paths.add(entry.path);
       // The registry answers these with 415, as "invalid path" or "Hard link is not allowed".
       if (entry.type !== 'File') problems.push(`${entry.path} is not a regular file`);
       else if (!entry.path.startsWith('package/') || entry.path.split('/').includes('..'))
         problems.push(`${entry.path} is outside package/`);
-      if (entry.path === 'package/package.json') entry.on('data', (chunk) => manifestChunks.push(chunk));
+      if (entry.path === 'package/package.json') manifestText = await entry.text();
     },
   });
   const { size } = await stat(file);
   if (size > archiveBytesMax) problems.push(`it has ${size} bytes, and the limit is ${archiveBytesMax}`);
   if (paths.size > filesMax) problems.push(`it has ${paths.size} files, and the limit is ${filesMax}`);
-  if (manifestChunks.length === 0) return { file, name: '', version: '', problems: ['it has no package.json'] };
-  const manifest = JSON.parse(Buffer.concat(manifestChunks).toString()) as Manifest;
+  if (manifestText === '') return { file, name: '', version: '', problems: ['it has no package.json'] };
+  const manifest = JSON.parse(manifestText) as Manifest;
   const { name = '', version = '' } = manifest;
   return { file, name, version, problems: [...problems, ...manifestProblems(manifest, paths)] };
 }

@@ -1,6 +1,6 @@
 // Builds the built-in images from packages whose files are empty. Downloads and programs are replaced.
 import path from 'node:path';
-import { list } from 'tar';
+import { listSync } from 'tar';
 import { replaceExports, SimulatedHost } from '../base/testing/simulated-host/simulated-host.ts';
 import { testTranscripts, type TranscriptCommands } from '../base/testing/simulated-host/transcripts.ts';
 import type { Progress } from '../cluster-model/contracts/progress.ts';
@@ -116,10 +116,9 @@ async function setUp(): Promise<TranscriptCommands> {
       record(JSON.stringify((JSON.parse(files.read(blob(config?.digest))) as { config: object }).config));
       for (const { digest } of layers) {
         record('layer:');
-        list({
+        listSync({
           file: files.realPath(blob(digest)),
-          sync: true,
-          onReadEntry: (entry) => record(`  ${entry.path} ${entry.linkpath || entry.mode?.toString(8)}`),
+          onEntry: (entry) => record(`  ${entry.path} ${entry.linkpath || entry.mode?.toString(8)}`),
         });
       }
     },

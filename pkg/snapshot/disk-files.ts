@@ -1,43 +1,53 @@
 /** Copies single files out of the node disks of a cluster snapshot, without root and without GNU tar. */
-import { mkdirSync, truncateSync, writeFileSync, closeSync, openSync, writeSync } from 'node:fs';
+import { mkdir, open } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
-import { Parser } from 'tar/parse';
-import type { ReadEntry } from 'tar/read-entry';
+import { entries } from 'tar';
+import { paddedSize } from '../base/archive/tar-header.ts';
 import { must } from '../base/assert.ts';
 import { errorMessage } from '../base/errors.ts';
 import { memberStream } from './archive.ts';
 import type { ClusterFile, Compression } from './cluster-file.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 
-const blockBytes = 512;
-
 function decompress(compression: Compression, input: Readable): AsyncIterable<Buffer> {
   const stream = compression === 'gzip' ? createGunzip() : createZstdDecompress();
   return input.on('error', (err) => stream.destroy(err)).pipe(stream);
 }
 
-/** Writes a file in GNU tar's sparse format 1.0: a count and the offset and length of each part, then the parts. */
-function writeSparse(target: string, stored: Buffer, realBytes: number): void {
+interface SparseFile {
+  readonly realBytes: number;
+  readonly parts: readonly { readonly offset: number; readonly content: Buffer }[];
+}
+
+/**
+ * Reads GNU tar's sparse format 1.0: a count and the offset and length of each part, then the parts. A file that ends
+ * with a hole has an empty last part.
+ */
+function parseSparse(stored: Buffer): SparseFile {
   let at = 0;
   const nextNumber = (): number => {
     const end = stored.indexOf('\n', at);
     const value = Number(stored.toString('latin1', at, end));
-    if (end < 0 || !(value >= 0 && value <= realBytes)) throw new RangeError('it has an invalid sparse file');
+    if (end < 0 || !Number.isSafeInteger(value) || value < 0) throw new RangeError('it has an invalid sparse file');
     at = end + 1;
     return value;
   };
-  const parts: (readonly [offset: number, length: number])[] = [];
-  for (let left = nextNumber(); left > 0; left--) parts.push([nextNumber(), nextNumber()]);
-  at = Math.ceil(at / blockBytes) * blockBytes;
-  const fd = openSync(target, 'w');
-  try {
-    for (const [offset, length] of parts) at += writeSync(fd, stored, at, length, offset);
-  } finally {
-    closeSync(fd);
-  }
-  truncateSync(target, realBytes);
+  const ranges: (readonly [offset: number, length: number])[] = [];
+  for (let left = nextNumber(); left > 0; left--) ranges.push([nextNumber(), nextNumber()]);
+  at = paddedSize(at);
+  return {
+    realBytes: ranges.reduce((end, [offset, length]) => Math.max(end, offset + length), 0),
+    parts: ranges.map(([offset, length]) => ({ offset, content: stored.subarray(at, (at += length)) })),
+  };
+}
+
+async function writeSparse(target: string, { realBytes, parts }: SparseFile): Promise<void> {
+  await mkdir(path.dirname(target), { recursive: true });
+  await using file = await open(target, 'w');
+  for (const { offset, content } of parts) await file.write(content, { position: offset });
+  await file.truncate(realBytes);
 }
 
 /**
@@ -51,44 +61,30 @@ export async function extractDiskFiles(
   bytesMax: number,
 ): Promise<readonly string[]> {
   const names: string[] = [];
-  let [pax, totalBytes] = ['', 0];
-  let failure: unknown;
-  const onEntry = (entry: ReadEntry): void => {
-    // The parser does not know the records of sparse files.
-    const record = (key: string): string | undefined => new RegExp(` GNU\\.sparse\\.${key}=(.*)`).exec(pax)?.[1];
-    const [name, realBytes] = [record('name') ?? entry.path, record('realsize')];
-    pax = '';
-    if (entry.type !== 'File' || !wanted.test(name)) return void entry.resume();
-    totalBytes += Math.max(entry.size, Number(realBytes ?? 0));
-    if (!(totalBytes <= bytesMax)) {
-      const fix = 'restore it with "coxswain create --from FILE", and export the objects that you need with kubectl';
-      failure = new SavedFileError(`${file} has more than ${bytesMax / 2 ** 20} MiB of cluster state`, fix);
-      return void entry.resume();
-    }
-    const chunks: Buffer[] = [];
-    entry.on('data', (chunk: Buffer) => chunks.push(chunk));
-    entry.on('end', () => {
-      const target = path.join(directory, name);
-      mkdirSync(path.dirname(target), { recursive: true });
-      if (realBytes === undefined) writeFileSync(target, Buffer.concat(chunks));
-      else writeSparse(target, Buffer.concat(chunks), Number(realBytes));
-      names.push(name);
-    });
+  let totalBytes = 0;
+  const count = (bytes: number): void => {
+    totalBytes += bytes;
+    if (totalBytes <= bytesMax) return;
+    const fix = 'restore it with "coxswain create --from FILE", and export the objects that you need with kubectl';
+    throw new SavedFileError(`${file} has more than ${bytesMax / 2 ** 20} MiB of cluster state`, fix);
   };
-  // Entries are consumed as they arrive, so the parser works synchronously and buffers nothing.
-  const parser = new Parser({ strict: true, onReadEntry: onEntry });
-  parser.on('meta', (text: string) => (pax = text)).on('error', (err: unknown) => (failure ??= err));
   const disks = memberStream(file, must(parts.get('disks'), 'readClusterFile requires the disks'));
   try {
-    for await (const chunk of decompress(manifest.compression, disks)) {
-      parser.write(chunk);
-      if (failure !== undefined) break;
+    for await (const entry of entries(decompress(manifest.compression, disks), { strict: true })) {
+      if (!['File', 'SparseFile'].includes(entry.type) || !wanted.test(entry.path)) continue;
+      count(entry.size);
+      const content = Buffer.from(await entry.arrayBuffer());
+      const isSparse = entry.extended?.sparse === true;
+      const stored = isSparse ? parseSparse(content) : { realBytes: content.length, parts: [{ offset: 0, content }] };
+      count(Math.max(0, stored.realBytes - entry.size));
+      await writeSparse(path.join(directory, entry.path), stored);
+      names.push(entry.path);
     }
-    if (failure === undefined) parser.end();
-  } catch (cause) {
-    failure = cause;
+    return names;
+  } catch (failure) {
+    const isSystemError = typeof failure === 'object' && failure !== null && 'syscall' in failure;
+    throw failure instanceof SavedFileError || isSystemError ? failure : damaged(file, errorMessage(failure), failure);
+  } finally {
+    disks.destroy();
   }
-  if (failure === undefined) return names;
-  const isSystemError = typeof failure === 'object' && failure !== null && 'syscall' in failure;
-  throw failure instanceof SavedFileError || isSystemError ? failure : damaged(file, errorMessage(failure), failure);
 }

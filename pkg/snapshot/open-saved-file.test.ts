@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { create } from 'tar';
+import { createSync } from 'tar';
 import { errorMessage } from '../base/errors.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { openState } from './state/read-state.ts';
@@ -46,7 +46,7 @@ function archiveWith(manifest: object, parts = ['objects.json.gz', 'keys.json', 
   const cwd = path.dirname(file);
   writeFileSync(path.join(cwd, 'manifest.json'), JSON.stringify(manifest));
   for (const name of parts) writeFileSync(path.join(cwd, name), 'x'.repeat(2_000));
-  create({ cwd, file, portable: true, sync: true }, ['manifest.json', ...parts]);
+  createSync({ cwd, file, portable: true }, ['manifest.json', ...parts]);
   return file;
 }
 

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { Duplex, PassThrough, Readable, type Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { Parser } from 'tar';
+import { entries } from 'tar';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import { tarStream } from '../../../pkg/images/oci/tar-stream.ts';
 import { runAgent } from '../../../pkg/cluster/container-agent.ts';
@@ -145,21 +145,14 @@ export class SimulatedEngine {
   }
 
   /** The volume is /coxswain on the simulated host. Other files go to /containers/ID. */
-  #unpack(id: string, archive: Buffer, directory: string): Promise<void> {
+  async #unpack(id: string, archive: Buffer, directory: string): Promise<void> {
     const { files, record } = this.#host;
-    const parser = new Parser({
-      onReadEntry(entry) {
-        const file = path.join(directory, entry.path);
-        if (entry.type !== 'File' || file.includes('/deploy/')) return void entry.resume();
-        record(`[engine] copy ${id}:${file} (${entry.mode?.toString(8)})`);
-        const chunks: Buffer[] = [];
-        entry.on('end', () =>
-          files.write(file.startsWith('/coxswain/') ? file : `/containers/${id}${file}`, Buffer.concat(chunks)),
-        );
-        entry.on('data', (chunk) => chunks.push(chunk));
-      },
-    });
-    return new Promise((resolve) => void parser.on('end', resolve).end(archive));
+    for await (const entry of entries(archive)) {
+      const file = path.join(directory, entry.path);
+      if (entry.type !== 'File' || file.includes('/deploy/')) continue;
+      record(`[engine] copy ${id}:${file} (${entry.mode?.toString(8)})`);
+      files.write(file.startsWith('/coxswain/') ? file : `/containers/${id}${file}`, Buffer.from(await entry.bytes()));
+    }
   }
 
   #exec(id: string, command: readonly string[]): object {

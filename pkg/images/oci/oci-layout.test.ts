@@ -3,7 +3,7 @@ import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { Parser, type ReadEntry } from 'tar';
+import { entriesSync } from 'tar';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { exportImages } from '../store/export-images.ts';
 import { ociArchive } from './image-archives.ts';
@@ -22,12 +22,9 @@ beforeEach(() => {
 /** Maps each entry of a tar archive to its mode and its content or link target. */
 function entriesOf(archive: Buffer): Readonly<Record<string, readonly [mode: number, text: string]>> {
   const entries: Record<string, [number, string]> = {};
-  const onReadEntry = (entry: ReadEntry): void => {
-    const row: [number, string] = [entry.mode ?? 0, entry.linkpath ?? ''];
-    entries[entry.path] = row;
-    entry.on('data', (chunk: Buffer) => (row[1] += chunk.toString('latin1')));
-  };
-  new Parser({ strict: true, onReadEntry }).end(archive);
+  for (const entry of entriesSync(archive, { strict: true })) {
+    entries[entry.path] = [entry.mode ?? 0, (entry.linkpath ?? '') + Buffer.from(entry.bytes()).toString('latin1')];
+  }
   return entries;
 }
 

@@ -3,9 +3,8 @@ import { createReadStream } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { Parser, type ReadEntry } from 'tar';
+import { entries, type ReadEntry } from 'tar';
 import { paddedSize, parsePax, parseTarHeader, tarBlockBytes, TarError } from '../../base/archive/tar-header.ts';
-import { finishAll } from '../../host/in-parallel.ts';
 import type { Staging } from './staging.ts';
 
 /** A file of an archive or a layout. It has a digest, a way to read it, or neither if it was skipped. */
@@ -119,15 +118,12 @@ export async function readArchive(
   skippedSizes: ReadonlySet<number> = new Set(),
 ): Promise<SourceFiles> {
   const members = new Members();
-  const writes: Promise<unknown>[] = [];
-  let lastEntry: ReadEntry | undefined;
-  let hasFailed = false;
   let entryCount = 0;
   let heldBytes = 0;
   const keep = async (entry: ReadEntry): Promise<SourceFile> => {
-    if (entry.size > smallFileBytesMax || heldBytes > heldBytesMax) return staging.write(entry);
+    if (entry.size > smallFileBytesMax || heldBytes > heldBytesMax) return staging.write(entry.body);
     heldBytes += entry.size;
-    const content = await entry.concat();
+    const content = Buffer.from(await entry.arrayBuffer());
     return { size: content.length, open: () => Readable.from([content]) };
   };
   const withoutReading = ({ path: name, size }: ReadEntry): SourceFile | undefined => {
@@ -135,35 +131,15 @@ export async function readArchive(
     const digest = digestInName(name);
     return digest === undefined ? undefined : staging.reuse({ digest, size });
   };
-  await new Promise<void>((resolve, reject) => {
-    const onReadEntry = (entry: ReadEntry): void => {
-      lastEntry = entry;
-      if (++entryCount > entriesMax) reject(new TarError(`it has more than ${entriesMax} entries`));
-      const { path: name, type, linkpath = '' } = entry;
-      if (type === 'SymbolicLink') members.addLink(name, linkpath, 'symbolic');
-      if (type === 'Link') members.addLink(name, linkpath, 'hard');
-      if (hasFailed || !type.endsWith('File')) return void entry.resume();
-      const unread = withoutReading(entry);
-      if (unread === undefined) {
-        const write = keep(entry).then((file) => members.addFile(name, file));
-        write.catch(reject);
-        writes.push(write);
-      } else {
-        members.addFile(name, unread);
-        entry.resume();
-      }
-    };
-    const parser = new Parser({ strict: true, onReadEntry, maxDecompressionRatio: Infinity });
-    parser.on('error', reject).on('end', resolve);
-    archive.on('error', reject).pipe(parser as NodeJS.WritableStream);
-  }).catch(async (err: unknown) => {
-    // The caller removes the staged files next, so the writes must end first. A truncated entry would never end.
-    hasFailed = true;
-    archive.unpipe();
-    lastEntry?.end();
-    await Promise.allSettled(writes);
-    throw err;
-  });
-  await finishAll(writes);
+  const input = archive.iterator({ destroyOnReturn: false });
+  for await (const entry of entries(input, { strict: true, maxDecompressionRatio: Infinity })) {
+    if (++entryCount > entriesMax) throw new TarError(`it has more than ${entriesMax} entries`);
+    const { path: name, type, linkpath = '' } = entry;
+    if (type === 'SymbolicLink') members.addLink(name, linkpath, 'symbolic');
+    if (type === 'Link') members.addLink(name, linkpath, 'hard');
+    if (type.endsWith('File')) members.addFile(name, withoutReading(entry) ?? (await keep(entry)));
+  }
+  // A program that writes the archive fails unless its padding is read too.
+  archive.resume();
   return members.find;
 }

@@ -1,6 +1,6 @@
 import { closeSync, constants, lstatSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { Parser, type ReadEntry } from 'tar';
+import { Parser, type EntryData } from 'tar';
 import { quoteAsGo } from '../../api/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { Failure } from '../failure.ts';
@@ -26,24 +26,18 @@ class FileWriter implements ArchiveExtractor {
   readonly #prefix: string;
   readonly #warn: (text: string) => void;
   readonly #parser: Parser;
-  readonly #ended: Promise<void>;
+  /** The descriptor of the file that gets the current entry's content. */
+  #file: number | undefined;
   #error: Error | undefined;
   constructor(target: string, prefix: string, warn: (text: string) => void) {
     this.#target = target;
     this.#prefix = prefix;
     this.#warn = warn;
-    this.#parser = new Parser({ onReadEntry: (entry) => this.#handleEntry(entry) });
     // The parser reports a truncated or corrupt archive only as a warning.
-    this.#parser.on('warn', (_: string, message: string) => {
+    const onwarn = (_: string, message: string): void => {
       if (message !== 'Unrecognized archive format') this.#fail(new Error(message));
-    });
-    this.#ended = new Promise((resolve) => {
-      this.#parser.on('end', () => resolve());
-      this.#parser.on('error', (err: unknown) => {
-        this.#fail(err);
-        resolve();
-      });
-    });
+    };
+    this.#parser = new Parser({ onwarn });
   }
 
   get error(): Error | undefined {
@@ -51,27 +45,34 @@ class FileWriter implements ArchiveExtractor {
   }
 
   write(bytes: Uint8Array): void {
-    this.#parser.write(Buffer.from(bytes));
+    if (this.#error !== undefined) return;
+    this.#parser.push(Buffer.from(bytes));
+    this.#extract();
   }
 
-  async end(): Promise<void> {
+  end(): Promise<void> {
     this.#parser.end();
-    await this.#ended;
-    if (this.#error !== undefined) throw this.#error;
+    this.#extract();
+    this.#closeFile();
+    return this.#error === undefined ? Promise.resolve() : Promise.reject(this.#error);
   }
 
-  #handleEntry(entry: ReadEntry): void {
+  /** Writes synchronously, so that the archive is not buffered in memory when the disk is slower than the network. */
+  #extract(): void {
     try {
-      const file = this.#error === undefined ? this.#destination(entry) : undefined;
-      if (file !== undefined) this.#writeFile(entry, file);
+      for (let event = this.#parser.next(); event && this.#error === undefined; event = this.#parser.next()) {
+        if (event.type === 'entry' && !event.entry.ignore) this.#openFile(event.entry);
+        if (event.type === 'body' && this.#file !== undefined) writeFileSync(this.#file, event.data);
+        if (event.type === 'entryEnd') this.#closeFile();
+        if (event.type === 'end') return;
+      }
     } catch (err) {
       this.#fail(err);
     }
-    entry.resume();
   }
 
   /** Returns the destination of an entry, or undefined if it is not a regular file or lies outside the target. */
-  #destination({ path: name, type, linkpath = '' }: ReadEntry): string | undefined {
+  #destination({ path: name, type, linkpath = '' }: EntryData): string | undefined {
     if (!name.startsWith(this.#prefix)) throw new Failure('error: tar contents corrupted');
     const file = path.join(this.#target, name.slice(this.#prefix.length));
     const skip = (warning: string): undefined => void this.#warn(`warning: ${warning}\n`);
@@ -93,21 +94,20 @@ class FileWriter implements ArchiveExtractor {
     return type === 'Directory' ? undefined : file;
   }
 
-  /** Writes synchronously, so that the archive is not buffered in memory when the disk is slower than the network. */
-  #writeFile(entry: ReadEntry, file: string): void {
+  #openFile(entry: EntryData): void {
+    const file = this.#destination(entry);
+    if (file === undefined) return;
     const { O_WRONLY, O_CREAT, O_TRUNC, O_NOFOLLOW } = constants;
-    const descriptor = openSync(file, O_WRONLY | O_CREAT | O_TRUNC | (file === this.#target ? 0 : O_NOFOLLOW));
-    entry.on('end', () => closeSync(descriptor));
-    entry.on('data', (chunk: Buffer) => {
-      try {
-        if (this.#error === undefined) writeFileSync(descriptor, chunk);
-      } catch (err) {
-        this.#fail(err);
-      }
-    });
+    this.#file = openSync(file, O_WRONLY | O_CREAT | O_TRUNC | (file === this.#target ? 0 : O_NOFOLLOW));
+  }
+
+  #closeFile(): void {
+    if (this.#file !== undefined) closeSync(this.#file);
+    this.#file = undefined;
   }
 
   #fail(err: unknown): void {
+    this.#closeFile();
     this.#error ??= err instanceof Failure ? err : new Failure(`error: ${escapeTerminal(errorMessage(err))}`);
   }
 }

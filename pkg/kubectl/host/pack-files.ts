@@ -19,7 +19,7 @@ function* headerBlocks(entry: HeaderData, { mode, uid, gid, mtime }: Stats): Gen
   const data = { size: 0, mode: (mode & 0o7777) | searchBits, uid, gid, uname, mtime, ...entry };
   const block = Buffer.alloc(tarBlockBytes);
   const needsPax = new Header(data).encode(block, 0);
-  if (needsPax) yield new Pax(data).encode();
+  if (needsPax) yield Buffer.from(new Pax(data).encode());
   yield block;
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import Docker from 'dockerode';
-import { create, list, Parser, type ReadEntry } from 'tar';
+import { create, entriesSync } from 'tar';
 import { Readable } from 'node:stream';
 import { formatAdvice } from '../../../base/advice.ts';
 import { freePort } from '../../../base/testing/free-ports.ts';
@@ -104,9 +104,8 @@ test('returns the archive that the container built, and removes the container', 
     SecurityOpt: ['apparmor=unconfined', 'label=disable'],
     Mounts: [{ Type: 'volume', Source: 'coxswain', Target: '/coxswain' }],
   });
-  const copied: string[] = [];
-  const listing = list({ onReadEntry: (entry) => entry.type === 'File' && copied.push(entry.path) });
-  listing.end(bodies.get('PUT /containers/made/archive') ?? '');
+  const entries = [...entriesSync(bodies.get('PUT /containers/made/archive') ?? Buffer.alloc(0))];
+  const copied = entries.filter(({ type }) => type === 'File').map((entry) => entry.path);
   expect(copied).toEqual(['opt/coxswain/dist/coxswain.cjs']);
 });
 
@@ -116,11 +115,9 @@ test("the build trusts the host's CAs", async () => {
   const { env } = process;
   process.env = { ...env, SSL_CERT_FILE: path.join(directory, 'ca.crt') };
   await build().finally(() => (process.env = env));
-  const [name, content] = await new Promise<readonly [string, Promise<string>]>((resolve) => {
-    const onReadEntry = (entry: ReadEntry): void => resolve([entry.path, text(Readable.from(entry))]);
-    new Parser({ onReadEntry }).end(uploads[0] ?? '');
-  });
-  expect(await content).toContain(certPem.trim());
+  const entry = entriesSync(uploads[0] ?? Buffer.alloc(0)).next().value;
+  const name = entry?.path;
+  expect(entry?.text()).toContain(certPem.trim());
   expect(String(bodies.get('POST /containers/create'))).toContain(`"SSL_CERT_FILE=/${name}"`);
 });
 

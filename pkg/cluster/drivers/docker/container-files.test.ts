@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import type { Container } from 'dockerode';
-import { list } from 'tar';
+import { listSync } from 'tar';
 import { downloadFile, installationArchive, installationStamp, uploadFile } from './container-files.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'container-files-'));
@@ -18,10 +18,10 @@ test('an installation arrives executable and without links, under fixed names', 
   linkSync(at('d/node/a.sh'), at('d/node/b.sh'));
   const installation = { deployDirectory: at('d'), bundle: at('out/other.cjs') };
   const files: string[] = [];
-  list({
-    onReadEntry: ({ type, path: name, mode }) =>
-      type !== 'Directory' && files.push(`${type} ${mode?.toString(8)} ${name}`),
-  }).end(await buffer(installationArchive(installation, '/to')));
+  listSync({
+    input: await buffer(installationArchive(installation, '/to')),
+    onEntry: ({ type, path: name, mode }) => type !== 'Directory' && files.push(`${type} ${mode?.toString(8)} ${name}`),
+  });
   const names = ['deploy/node/a.sh', 'deploy/node/b.sh', 'dist/coxswain.cjs', 'dist/coxswain/start.cjs'];
   expect(files.sort()).toEqual(names.map((name) => `File 755 to/${name}`));
   const stamp = installationStamp(installation);

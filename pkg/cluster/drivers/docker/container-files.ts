@@ -4,10 +4,11 @@ import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
-import { Parser, type ReadEntry } from 'tar';
+import { entries as tarEntries } from 'tar';
 import { tarStream, type TarEntry } from '../../../images/oci/tar-stream.ts';
 import { fingerprint } from '../../../rootfs/fingerprint.ts';
 import type { Installation } from '../../../host/package-directory.ts';
+import { TarError } from '../../../base/archive/tar-header.ts';
 
 export interface ContainerFile {
   /** An absolute path in the container. */
@@ -39,17 +40,12 @@ export async function downloadFile(container: Container, source: string): Promis
 }
 
 /** Streams the first file of a tar archive. The stream fails if the engine sends only a part of it. */
-export function fileOfArchive(tar: NodeJS.ReadableStream): Promise<Readable> {
-  return new Promise((resolve, reject) => {
-    let file: Readable | undefined;
-    const fail = (err: Error): void => {
-      reject(err);
-      file?.destroy(err);
-    };
-    const onReadEntry = (entry: ReadEntry): void => resolve((file = Readable.from(entry, { objectMode: false })));
-    const parser = new Parser({ strict: true, onReadEntry }).on('error', fail);
-    tar.on('error', fail).pipe(parser as NodeJS.WritableStream);
-  });
+export async function fileOfArchive(tar: NodeJS.ReadableStream): Promise<Readable> {
+  const reader = tarEntries(tar as AsyncIterable<Buffer>, { strict: true });
+  const { value: entry } = await reader.next();
+  if (entry === undefined) throw new TarError('the archive is empty');
+  const file = Readable.fromWeb(entry.body);
+  return file.once('close', () => void reader.return?.());
 }
 
 const deployParts = ['images', 'node', 'probe'];

@@ -17,9 +17,9 @@ import { listContext, unreadableContextError } from '../../../builder/context-fi
 import { withHostLogins } from '../../../builder/registry-logins.ts';
 
 /** Windows has no executable bits, so Docker sets them on all files. */
-function markExecutable({ stat }: WriteEntry): void {
-  if (process.platform === 'win32' && stat !== undefined) {
-    stat.mode |= 0o111;
+function markExecutable(entry: WriteEntry): void {
+  if (process.platform === 'win32' && entry.mode !== undefined) {
+    entry.mode |= 0o111;
   }
 }
 
@@ -58,7 +58,7 @@ class ContextUploader {
       const options = { cwd: context.directory, portable: true, noDirRecurse: true, strict: true };
       // Without the dot, a name that starts with @ would mean an archive.
       const names = missing.map(({ name }) => `./${name}`);
-      const archive = Readable.from(create({ ...options, onWriteEntry: markExecutable }, names), { objectMode: false });
+      const archive = Readable.fromWeb(create({ ...options, onWriteEntry: markExecutable }, names));
       const failure = new Promise<never>((_, reject) => {
         archive.on('error', (cause) => reject(unreadableContextError(cause)));
       });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import { create, Header } from 'tar';
+import { createSync, Header } from 'tar';
 import { readBlocks } from '../../../../pkg/addons/dns/corefile/blocks.ts';
 import { CorefileError } from '../../../../pkg/addons/dns/corefile/corefile-error.ts';
 import { serverConfigs } from '../../../../pkg/addons/dns/corefile/server-config.ts';
@@ -62,7 +62,7 @@ export function tar(): Target {
   const file = path.join(directory, 'input.tar');
   writeFileSync(path.join(directory, 'manifest.json'), '{}');
   writeFileSync(path.join(directory, 'data'), Buffer.alloc(600, 1));
-  create({ file, cwd: directory, sync: true, portable: true, noMtime: true }, ['manifest.json', 'data']);
+  createSync({ file, cwd: directory, portable: true, noMtime: true }, ['manifest.json', 'data']);
   const sizes = ['-0000001000\0', '77777777777\0', '00000000000\0', 'zzzzzzzzzzz\0', '           \0', '1e3\0'];
   const binarySizes = ['80000000000000000000ffff', 'fffffffffffffffffffffc00', '800000008000000000000000'];
   const sizeFields = [...utf8(sizes), ...binarySizes.map((hex) => Buffer.from(hex, 'hex'))];
