@@ -64,7 +64,7 @@ export interface EdgeResponse {
 
 /** A proxy starts slowly on a busy host. */
 const timeoutMs = 45_000;
-const startScript = path.resolve(__dirname, '../../../../deploy/images/haproxy.sh');
+const startScript = path.resolve(import.meta.dirname, '../../../../deploy/images/haproxy.sh');
 const maxHeaderSize = 100_000;
 const selector = { 'k8s-app': 'ingress' };
 

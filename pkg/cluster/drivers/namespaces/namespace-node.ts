@@ -28,6 +28,7 @@ import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../../host/user-namespace.ts';
 import { nodeDirectory } from '../../../cluster-model/state/layout.ts';
 import { bootFiles } from '../../../cluster-model/state/node-disk.ts';
+import { inheritOnly } from '../../../host/cluster-environment.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';
@@ -55,17 +56,10 @@ export function enterCommand(paths: SandboxPaths, pids: readonly number[], comma
   return [program, ...args, ...nsenter];
 }
 
-/**
- * Returns the environment of commands on a node. Only TERM, TZ and COXSWAIN_* are inherited, so the user's proxies,
- * credentials and NODE_OPTIONS stay on the host.
- */
+/** Returns the environment of commands on a node. */
 function environment(bin: string): Readonly<Record<string, string | undefined>> {
-  const given = Object.entries(process.env).map(([name, value]): [string, string | undefined] => [
-    name,
-    /^(TERM|TZ|COXSWAIN_\w+)$/.test(name) ? value : undefined,
-  ]);
   return {
-    ...Object.fromEntries(given),
+    ...inheritOnly(),
     PATH: `${bin}:${standardPath}`,
     // The root filesystem has no other locale.
     LANG: 'C.UTF-8',
