@@ -3,8 +3,8 @@ import { mkdir, open } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
-import { entries } from 'tar';
 import { paddedSize } from '../base/archive/tar-header.ts';
+import { Input, readEntry } from '../base/archive/tar-input.ts';
 import { must } from '../base/assert.ts';
 import { errorMessage } from '../base/errors.ts';
 import { memberStream } from './archive.ts';
@@ -16,34 +16,28 @@ function decompress(compression: Compression, input: Readable): AsyncIterable<Bu
   return input.on('error', (err) => stream.destroy(err)).pipe(stream);
 }
 
-interface SparseFile {
-  readonly realBytes: number;
-  readonly parts: readonly { readonly offset: number; readonly content: Buffer }[];
+interface FilePart {
+  readonly offset: number;
+  readonly content: Buffer;
 }
 
-/**
- * Reads GNU tar's sparse format 1.0: a count and the offset and length of each part, then the parts. A file that ends
- * with a hole has an empty last part.
- */
-function parseSparse(stored: Buffer): SparseFile {
+/** Reads GNU tar's sparse format 1.0: a count and the offset and length of each part, then the parts. */
+function sparseParts(stored: Buffer, realBytes: number): readonly FilePart[] {
   let at = 0;
   const nextNumber = (): number => {
     const end = stored.indexOf('\n', at);
     const value = Number(stored.toString('latin1', at, end));
-    if (end < 0 || !Number.isSafeInteger(value) || value < 0) throw new RangeError('it has an invalid sparse file');
+    if (end < 0 || !(value >= 0 && value <= realBytes)) throw new RangeError('it has an invalid sparse file');
     at = end + 1;
     return value;
   };
   const ranges: (readonly [offset: number, length: number])[] = [];
   for (let left = nextNumber(); left > 0; left--) ranges.push([nextNumber(), nextNumber()]);
   at = paddedSize(at);
-  return {
-    realBytes: ranges.reduce((end, [offset, length]) => Math.max(end, offset + length), 0),
-    parts: ranges.map(([offset, length]) => ({ offset, content: stored.subarray(at, (at += length)) })),
-  };
+  return ranges.map(([offset, length]) => ({ offset, content: stored.subarray(at, (at += length)) }));
 }
 
-async function writeSparse(target: string, { realBytes, parts }: SparseFile): Promise<void> {
+async function writeParts(target: string, parts: readonly FilePart[], realBytes: number): Promise<void> {
   await mkdir(path.dirname(target), { recursive: true });
   await using file = await open(target, 'w');
   for (const { offset, content } of parts) await file.write(content, { position: offset });
@@ -62,24 +56,28 @@ export async function extractDiskFiles(
 ): Promise<readonly string[]> {
   const names: string[] = [];
   let totalBytes = 0;
-  const count = (bytes: number): void => {
-    totalBytes += bytes;
-    if (totalBytes <= bytesMax) return;
-    const fix = 'restore it with "coxswain create --from FILE", and export the objects that you need with kubectl';
-    throw new SavedFileError(`${file} has more than ${bytesMax / 2 ** 20} MiB of cluster state`, fix);
-  };
   const disks = memberStream(file, must(parts.get('disks'), 'readClusterFile requires the disks'));
   try {
-    for await (const entry of entries(decompress(manifest.compression, disks), { strict: true })) {
-      if (!['File', 'SparseFile'].includes(entry.type) || !wanted.test(entry.path)) continue;
-      count(entry.size);
-      const content = Buffer.from(await entry.arrayBuffer());
-      const isSparse = entry.extended?.sparse === true;
-      const stored = isSparse ? parseSparse(content) : { realBytes: content.length, parts: [{ offset: 0, content }] };
-      count(Math.max(0, stored.realBytes - entry.size));
-      await writeSparse(path.join(directory, entry.path), stored);
-      names.push(entry.path);
+    const input = new Input(decompress(manifest.compression, disks));
+    for (let entry = await readEntry(input); entry !== undefined; entry = await readEntry(input)) {
+      const { type, name, size, records } = entry;
+      if (type !== '0' || !wanted.test(name)) {
+        await input.skip(paddedSize(size));
+        continue;
+      }
+      const sparseBytes = records.get('GNU.sparse.realsize');
+      const realBytes = Number(sparseBytes ?? size);
+      totalBytes += Math.max(size, realBytes);
+      if (!(totalBytes <= bytesMax)) {
+        const fix = 'restore it with "coxswain create --from FILE", and export the objects that you need with kubectl';
+        throw new SavedFileError(`${file} has more than ${bytesMax / 2 ** 20} MiB of cluster state`, fix);
+      }
+      const content = (await input.read(paddedSize(size))).subarray(0, size);
+      const fileParts = sparseBytes === undefined ? [{ offset: 0, content }] : sparseParts(content, realBytes);
+      await writeParts(path.join(directory, name), fileParts, realBytes);
+      names.push(name);
     }
+    await input.finish();
     return names;
   } catch (failure) {
     const isSystemError = typeof failure === 'object' && failure !== null && 'syscall' in failure;
