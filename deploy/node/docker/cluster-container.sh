@@ -45,14 +45,17 @@ unlock() {
 
 # pkg/cluster/modes/quick/container does the rest: the network, the firewall and containerd.
 run_node() {
+  local state=/var/lib/coxswain/state.tar
   # The Testcontainers module writes the host's settings to this file.
   if [ -e /etc/coxswain/boot.env ]; then set -a; . /etc/coxswain/boot.env; set +a; fi
+  # The module sets this for a container that it reuses, and creates the file only for a restart.
+  if [ -n "${COXSWAIN_KEEP_STATE_IF:-}" ]; then rm "$COXSWAIN_KEEP_STATE_IF" 2> /dev/null || rm -f $state; fi
   # Without its state, a start creates a new cluster, which rejects the kubeconfig of the last one.
   rm -f /etc/kubernetes/admin.conf
   unlock
   mount --make-rshared /
   mkdir -p /lib/modules /etc/kubernetes/manifests /var/lib/coxswain
-  set -- coxswain single-node --in-container --state=/var/lib/coxswain/state.tar "$@"
+  set -- coxswain single-node --in-container --state=$state "$@"
   # With cgroup v1, engines mount only the container's cgroups, but create no namespace for them by default.
   is_unified || set -- unshare --cgroup "$@"
   exec "$@"

@@ -64,6 +64,7 @@ export const checkpointPaths = {
   objects: `/var/lib/${checkpointsName}/objects`,
   volumes: `/var/lib/${checkpointsName}/volumes`,
   /** For the snapshots of a quick cluster's control API. */
+  snapshotObjects: `/var/lib/${checkpointsName}/snapshot-objects`,
   snapshotVolumes: `/var/lib/${checkpointsName}/snapshot-volumes`,
 } as const;
 

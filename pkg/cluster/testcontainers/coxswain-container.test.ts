@@ -53,6 +53,7 @@ async function startContainer(this: {
     getMappedPort: (port: number) => port + portOffset,
     restart: () => (portOffset += 10_000),
     copyArchiveFromContainer: jest.fn(),
+    copyContentToContainer: jest.fn(),
     stop: stopContainer,
   } as unknown as testcontainers.StartedTestContainer;
 }
@@ -83,7 +84,6 @@ test("the container gets the built image, the engine's settings and the user's s
       Image: 'localhost/coxswain:built',
       Labels: { 'io.coxswain.saved-at': 'noon' },
       Cmd: [
-        '--state=',
         '--tls-san=engine.example,k8s',
         ...savedFlags,
         '--kubernetes-version=1.35',
@@ -136,7 +136,7 @@ test('images, snapshots and saved files go through the control server', async ()
   expect(warnings.at(-1)).toContain('web');
 });
 
-test('the kubeconfig follows the published port after a restart', async () => {
+test('a restart writes the state and keeps the initial snapshot, and the kubeconfig follows the published port', async () => {
   const cluster = await (await newContainer()).start();
   expect(cluster.getKubeConfig()).toBe('server: https://engine.example:16443');
   await cluster.restart();
@@ -146,7 +146,7 @@ test('the kubeconfig follows the published port after a restart', async () => {
   expect(beforeLoss.mock.calls).toEqual([[true], [true]]);
   expect(control.call.mock.calls).toEqual([
     ['POST', '/initial'],
-    ['POST', '/initial'],
+    ['POST', '/kept'],
   ]);
   expect(control.close).toHaveBeenCalledTimes(3);
 });

@@ -60,6 +60,8 @@ const apiPort = 6443;
 const controlPort = 6444;
 const kubeconfigFile = '/etc/kubernetes/admin.conf';
 const savedFile = '/var/lib/coxswain/saved.tar';
+/** The node's entry point removes it. */
+const keepStateFile = '/var/lib/coxswain/keep-state';
 const startupMs = 120_000;
 
 /** A single-node Kubernetes cluster in one container, which runs real pods. */
@@ -147,14 +149,14 @@ export class CoxswainContainer extends GenericContainer {
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
     const hasFastTimers = this.#fastTimers ?? isFastTimersEnvironment({ ...process.env, ...this.environment });
     this.createOpts.Cmd = [
-      // A reused container that has stopped must not start with the objects of the last run.
-      '--state=',
       `--tls-san=${names.join(',')}`,
       ...savedFlags,
       ...this.#versionFlags,
       ...(hasFastTimers ? ['--fast-timers'] : []),
       ...this.#flags,
     ];
+    // A reused container that has stopped must not start with the objects of the last run.
+    if (this.reuse) this.withEnvironment({ COXSWAIN_KEEP_STATE_IF: keepStateFile });
     const output: string[] = [];
     const { logConsumer } = this;
     this.logConsumer = (stream) => {
@@ -362,13 +364,15 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     await this.#control.call('POST', `/snapshots/${name}/restore`);
   }
 
-  /** Restarts the container with a new cluster, or with the saved cluster if there is one. `kubeConfig` changes. */
+  /** Restarts the container. It keeps its objects, volumes, images and snapshots. The port in `kubeConfig` can change. */
   override async restart(options?: Parameters<StartedTestContainer['restart']>[0]): Promise<void> {
+    // By default, the engine kills the container. One that has already exited has nothing left to write.
+    if (!this.#isStopped) await this.#control.call('POST', '/kept').catch(() => undefined);
+    await this.copyContentToContainer([{ content: '', target: keepStateFile }]);
     await this.containerStopping();
     await super.restart(options);
     this.#connection = this.#connect(await readKubeconfig(this));
     this.#isStopped = false;
-    await takeInitialSnapshot(this.#control);
   }
 
   protected override async containerStopping(): Promise<void> {

@@ -70,6 +70,24 @@ test('a load balancer has an address for pods, and its port can be published', a
   await cluster.reset();
 });
 
+test('a restart keeps the objects, the volumes and the snapshots', async () => {
+  const mounts = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  const containers = [{ name: 'main', image: 'busybox', command: ['sleep', '3600'], ...mounts }];
+  const overrides = JSON.stringify({ spec: { containers, volumes: [{ name: 'data', emptyDir: {} }] } });
+  await shell(`kubectl run writer --image=busybox --overrides='${overrides}'
+    kubectl wait --for=condition=Ready --timeout=90s pod/writer
+    kubectl exec writer -- sh -c 'echo kept > /data/note'`);
+  const withWriter = await cluster.snapshot();
+  await shell('kubectl create configmap latest');
+  await cluster.restart();
+  expect(await shell('kubectl get configmap latest --output=name')).toBe('configmap/latest');
+  expect(await shell('kubectl exec writer -- cat /data/note')).toBe('kept');
+  await cluster.restore(withWriter);
+  expect(await shell('kubectl get configmaps')).not.toContain('latest');
+  await cluster.reset();
+  expect(await shell('kubectl get pods --output=name')).toBe('');
+});
+
 test("a load balancer leaves its port to a pod with the node's network", async () => {
   await shell(`
     kubectl create service loadbalancer direct --tcp=80
@@ -138,6 +156,8 @@ test('a static pod runs', async () => {
 
 test('a stopped container still has its output, and a reuse gives a working cluster with its images', async () => {
   await build('lasting:1', 'FROM busybox\nRUN echo lasting > /text\n');
+  await shell('kubectl create configmap of-last-run');
+  await cluster.restart();
   const id = cluster.getId();
   await cluster.stop({ remove: false });
   const logs = path.join(directory, 'stopped-logs');
@@ -149,6 +169,7 @@ test('a stopped container still has its output, and a reuse gives a working clus
   const config = new KubeConfig();
   config.loadFromString(cluster.kubeconfig);
   expect((await config.makeApiClient(CoreV1Api).listNode()).items).toHaveLength(1);
+  expect(await shell('kubectl get configmaps')).not.toContain('of-last-run');
   await cluster.reset();
   expect(await podOutput('lasting:1', 'cat /text', 'Always')).toBe('lasting');
 });

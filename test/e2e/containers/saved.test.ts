@@ -195,11 +195,11 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
   expect(await keeperWith(opened, 3)).toBe(name);
   const { items } = await opened.makeApiClient(CoreV1Api).listNamespacedConfigMap({ namespace });
   expect(items.map(({ metadata }) => metadata?.name)).toEqual(['first', 'kube-root-ca.crt']);
-  // A restart of the container also starts from the file.
+  // A restart keeps the volume, to which the pod adds its next boot.
   await cluster.restart();
   const again = configOf(cluster);
   expect(await labelOfNew(again, 'second')).toBe('yes');
-  expect(await keeperWith(again, 3)).toBe(name);
+  expect(await keeperWith(again, 4)).toBe(name);
 });
 
 test('a file of release 1.36.0 is restored, and its token stays valid', async () => {

@@ -250,6 +250,7 @@ export async function runFirstNode(
       );
     }
     const isStored = saved !== undefined && from === stateFile;
+    if (!isStored) await states.discardFormer();
     // Persist new keys and a new version now, so that they survive a power failure.
     if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
     markReady({

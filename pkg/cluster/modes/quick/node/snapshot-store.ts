@@ -1,3 +1,5 @@
+import { randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
 import type { Runnable, ServiceDependencies } from '../../../../base/lifecycle.ts';
 import type { ApiClient } from '../../../../client/api-client.ts';
 import { CriClient } from '../../../../cri/client/cri-client.ts';
@@ -10,7 +12,7 @@ import { type ClusterAgents } from '../../../checkpoint/contracts.ts';
 import { NodeSession } from '../../../checkpoint/node/node-session.ts';
 import { VolumeCopies } from '../../../checkpoint/node/volume-copies.ts';
 import { CheckpointFiles } from '../../../checkpoint/objects/checkpoint-files.ts';
-import { type CheckpointStorage, MemoryCheckpoints } from '../../../checkpoint/objects/checkpoint-storage.ts';
+import type { CheckpointStorage } from '../../../checkpoint/objects/checkpoint-storage.ts';
 import { MemoryObjectStore } from '../../../checkpoint/objects/memory-store.ts';
 import { ObjectSession } from '../../../checkpoint/objects/object-session.ts';
 import { rollBack, type RollbackOptions } from '../../../checkpoint/roll-back.ts';
@@ -29,18 +31,17 @@ export interface SnapshotStoreDependencies extends CoreInternals, Pick<ServiceDe
 
 /**
  * The checkpoints of a quick cluster's first node. The snapshots of the control API are checkpoints of this node alone,
- * and end with the process. Those of `coxswain checkpoint` are on disk, and the host reaches them through `agent`.
+ * and last as long as its state. The host reaches those of `coxswain checkpoint` through `agent`.
  */
 export class SnapshotStore {
   readonly agent: Runnable;
   readonly #deps: SnapshotStoreDependencies;
   readonly #store: MemoryObjectStore;
-  readonly #snapshots = new MemoryCheckpoints();
+  readonly #snapshots = new CheckpointFiles(checkpointPaths.snapshotObjects);
   readonly #turns = new KeyedMutex();
   readonly #stuckPods = new Set<string>();
   readonly #silently: RollbackOptions;
   #cri: CriClient | undefined;
-  #count = 0;
   #initial: Promise<void> | undefined;
   constructor(deps: SnapshotStoreDependencies) {
     this.#deps = deps;
@@ -54,17 +55,23 @@ export class SnapshotStore {
     });
   }
 
+  /** Removes the snapshots of an earlier cluster on this node. The next snapshot removes their volumes and images. */
+  async discardFormer(): Promise<void> {
+    await rm(checkpointPaths.snapshotObjects, { recursive: true, force: true });
+  }
+
   /**
    * Takes the snapshot that a reset restores, unless an earlier call has. A saved cluster can have a volume that no
    * snapshot can copy. It is still usable, and only a reset fails.
    */
   async takeInitial(): Promise<void> {
+    if (await this.#has(initialState)) return;
     this.#initial ??= this.#inSession((agents) => takeCheckpoint(agents, initialState, this.#silently));
     await this.#initial.catch(() => undefined);
   }
 
   async take(options: SnapshotOptions = {}): Promise<string> {
-    const name = String(++this.#count);
+    const name = randomBytes(6).toString('hex');
     await this.#inSession((agents) => takeCheckpoint(agents, name, { ...this.#silently, ...options }));
     return name;
   }
@@ -72,7 +79,7 @@ export class SnapshotStore {
   /** Resolves with false for an unknown snapshot. */
   async restore(name: string): Promise<boolean> {
     const isReset = name === initialState;
-    if (!this.#snapshots.has(name)) {
+    if (!(await this.#has(name))) {
       // This throws the reason why the snapshot is missing.
       if (isReset) await this.#initial;
       return false;
@@ -84,9 +91,13 @@ export class SnapshotStore {
   }
 
   async forget(name: string): Promise<boolean> {
-    if (name === initialState || !this.#snapshots.has(name)) return false;
+    if (name === initialState || !(await this.#has(name))) return false;
     await this.#inSession((agents) => deleteCheckpoint(agents, name));
     return true;
+  }
+
+  async #has(name: string): Promise<boolean> {
+    return (await this.#snapshots.listNames()).includes(name);
   }
 
   #inSession(work: (agents: ClusterAgents) => Promise<void>): Promise<void> {
