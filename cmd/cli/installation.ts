@@ -4,7 +4,6 @@ import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { pruneCache } from '../../pkg/host/removal.ts';
 import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
 import { type HostCheck } from '../../pkg/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/host/host-user.ts';
@@ -13,9 +12,8 @@ import { outputFormat } from './inspection.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
 import { automaticDrivers, bestDriver, checkDriverAndLimits, driverTitle } from '../../pkg/cluster/drivers/drivers.ts';
-import { treeStore } from '../../pkg/cluster-model/state/layout.ts';
-import { pruneSharedTrees } from '../../pkg/rootfs/shared-cache.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
+import { pruneSharedTrees, pruneUserCache } from '../../pkg/rootfs/shared-cache.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
@@ -70,10 +68,11 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
   if (stores.inUse > 0) session.print('Kept the build cache that a running build uses.');
   else if (stores.removed > 0) session.print('Removed the build cache that your clusters share.');
   const cache = cacheDirectory(process.env);
-  const removed = await host.progress.phase('cache emptied', async () => {
-    const names = await pruneCache(cache, host.bundle, line.boolean('all') === true);
-    return (await pruneSharedTrees()) ? [...names, treeStore.name] : names;
-  });
+  const { removed, treeStores } = await host.progress.phase('cache emptied', async () => ({
+    removed: await pruneUserCache(host.bundle, line.boolean('all') === true),
+    treeStores: await pruneSharedTrees(),
+  }));
+  for (const store of treeStores) session.print(`Removed the unused builds in ${store}.`);
   session.print(
     removed.length === 0 ? `Nothing to remove in ${cache}.` : `Removed from ${cache}: ${removed.join(', ')}`,
   );

@@ -1,21 +1,12 @@
-import { existsSync, statSync } from 'node:fs';
-import { homedir, userInfo } from 'node:os';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
+import { invokingUser, ownHome, type Environment, type HostUser } from '../host/host-user.ts';
 import { makePrivate, protectUserCache } from '../host/private-state.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {
   const user = invokingUser(env);
   return user.ids !== undefined && (env['SUDO_COMMAND'] ?? 'coxswain').includes('coxswain') ? user : undefined;
-}
-
-/**
- * Returns the effective user's home. `sudo -E` keeps HOME, where root-owned files would break the user's own commands.
- */
-export function ownHome(env: Environment): string {
-  const [home, { ids }] = [env['HOME'] ?? homedir(), invokingUser(env)];
-  return ids !== undefined && statSync(home, { throwIfNoEntry: false })?.uid === ids.uid ? userInfo().homedir : home;
 }
 
 /** Holds one state directory for each named cluster. The XDG specification says to ignore a relative path. */

@@ -1,4 +1,5 @@
-import { homedir } from 'node:os';
+import { statSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { readValue } from './proc.ts';
 
@@ -24,6 +25,20 @@ export function cacheDirectory(env: Environment): string {
   const base = env['XDG_CACHE_HOME'] ?? '';
   if (base !== '') return path.join(base, 'coxswain');
   return isHostRoot() ? '/var/cache/coxswain' : path.join(env['HOME'] ?? homedir(), '.cache', 'coxswain');
+}
+
+/**
+ * Returns the effective user's home. `sudo -E` keeps HOME, where root-owned files would break the user's own commands.
+ */
+export function ownHome(env: Environment): string {
+  const [home, { ids }] = [env['HOME'] ?? homedir(), invokingUser(env)];
+  return ids !== undefined && statSync(home, { throwIfNoEntry: false })?.uid === ids.uid ? userInfo().homedir : home;
+}
+
+/** Returns the directory for files that clusters run on, and that must therefore outlast the cache. */
+export function dataDirectory(env: Environment): string {
+  const base = env['XDG_DATA_HOME'] ?? '';
+  return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'share'), 'coxswain');
 }
 
 export function invokingUser(env: Environment, isRoot = isHostRoot(), passwdFile = '/etc/passwd'): HostUser {

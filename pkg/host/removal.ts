@@ -8,7 +8,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
-import { chown, readdir, readFile, rmdir, stat } from 'node:fs/promises';
+import { chown, readdir, readFile, rename, rmdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { attempt, errorCode, errorMessage, ignoreErrno } from '../base/errors.ts';
 import { removeTree, walkTree } from '../base/files/file-tree.ts';
@@ -233,9 +233,17 @@ export async function removeKubeconfig(stateDirectory: string, server?: string):
   if (isRoot()) await chown(file, uid, gid);
 }
 
+/** Downloads and pulls add files without the lock. They cannot add any to a directory that has lost its name. */
+async function removeWhileInUse(entry: string): Promise<void> {
+  const isLeftover = targetOfTemporary(path.basename(entry)) !== undefined;
+  const former = isLeftover ? entry : `${entry}.former-${process.pid}`;
+  await rename(entry, former).catch(() => removePath(entry));
+  await removePath(former);
+}
+
 /**
  * Empties the user's cache, and returns the names of the removed entries. Clusters keep hard links to the files that
- * they need, and the tree store stays. A read-only installation unpacks itself into the cache; the one with `bundle` is
+ * they need. The caller holds the cache's lock. A read-only installation unpacks itself into the cache; the one with `bundle` is
  * kept unless `withInstallation` is set.
  */
 export async function pruneCache(cache: string, bundle: string, withInstallation: boolean): Promise<readonly string[]> {
@@ -246,7 +254,7 @@ export async function pruneCache(cache: string, bundle: string, withInstallation
   const names = (await readdir(directory)).filter((name) => isDeclared(userCacheNames, name) && !isKept(name));
   const entries = names.map((name) => path.join(directory, name));
   requireUnmounted(...entries);
-  for (const entry of entries) await removePath(entry);
+  for (const entry of entries) await removeWhileInUse(entry);
   await removeEmpty(cache);
   return names.filter((name) => name !== 'lock').sort();
 }

@@ -4,10 +4,13 @@ import { lstatSync, realpathSync, statSync } from 'node:fs';
 import { link, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { attempt } from '../base/errors.ts';
-import { cacheFiles } from '../cluster-model/state/layout.ts';
+import { isLockName } from '../cluster-model/state/cluster-lock.ts';
+import { cacheFiles, treeStore } from '../cluster-model/state/layout.ts';
 import { hasText } from '../cluster-model/state/stored-file.ts';
 import { isIntact, recordContents } from '../cluster-model/state/tree-contents.ts';
 import { contentsFile, entryLink } from '../cluster-model/state/tree-reference.ts';
+import { dataDirectory, type Environment } from './host-user.ts';
+import { makePrivate } from './private-state.ts';
 import { currentBootId, listDirectory } from './proc.ts';
 import { removePath } from './removal.ts';
 
@@ -16,12 +19,16 @@ const verifiedName = '.verified';
 const verifiedMsMax = 24 * 3_600_000;
 
 function entriesOf(store: string): readonly string[] {
-  return listDirectory(store).flatMap((id) => (id === verifiedName ? [] : path.join(store, id)));
+  return listDirectory(store).flatMap((id) => (id === verifiedName || isLockName(id) ? [] : path.join(store, id)));
 }
 
 /** Returns the number of names of an entry's link, whose target may exist only on the nodes. */
 function linkCount(entry: string): number {
   return attempt(() => lstatSync(entryLink.pathIn(entry)), 'ENOENT', 'ENOTDIR')?.nlink ?? 0;
+}
+
+export function userTreeStore(env: Environment): string {
+  return treeStore.pathIn(dataDirectory(env));
 }
 
 /** Returns the store that a cluster's cache refers to, if there is one. */
@@ -38,10 +45,11 @@ export interface NewTree {
   readonly target: (entry: string) => string;
 }
 
-/** Adds an entry, and creates the first reference to it. The caller holds the lock of the user's cache. */
+/** Adds an entry, and creates the first reference to it. The caller holds the lock of the store. */
 export async function addTree(store: string, { label, fill, target }: NewTree, reference: string): Promise<void> {
   const entry = path.join(store, `${label}-${randomBytes(6).toString('hex')}`);
-  await mkdir(store, { recursive: true, mode: 0o700 });
+  await mkdir(store, { recursive: true });
+  makePrivate(store);
   await rm(path.join(store, verifiedName), { force: true });
   await fill(entry);
   await recordContents(entry);
@@ -68,7 +76,7 @@ export async function verifyTreesIfDue(store: string): Promise<void> {
   if (Math.abs(ageMs) > verifiedMsMax || !hasText(stamp, currentBootId())) await verifyTrees(store);
 }
 
-/** Removes the entries without a reference, and returns their number. The caller holds the lock of the user's cache. */
+/** Removes the entries without a reference, and returns their number. The caller holds the lock of the store. */
 export async function removeUnusedTrees(store: string): Promise<number> {
   const unusedEntries = entriesOf(store).filter((entry) => linkCount(entry) <= 1);
   if (entriesOf(store).length === 0) await rm(path.join(store, verifiedName), { force: true });

@@ -1,7 +1,8 @@
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import { hasBuildFor, hasSharedBuild, keepSharedCache, takeSharedCache } from './shared-cache.ts';
+import { until } from '../base/testing/until.ts';
+import { hasBuildFor, hasSharedBuild, keepSharedCache, pruneUserCache, takeSharedCache } from './shared-cache.ts';
 
 const directory = temporaryDirectory('shared-cache-');
 afterAll(() => {
@@ -39,6 +40,19 @@ test('a new cluster gets a whole build while another cluster replaces it', async
     keepSharedCache(path.join(directory, 'small')),
   ]);
   expect(readdirSync(path.join(directory, 'taken'))).toEqual(['commands-1', 'debs']);
+});
+
+test('a new cluster gets a whole build while the cache is pruned', async () => {
+  jest.replaceProperty(process, 'env', { XDG_CACHE_HOME: path.join(directory, 'pruned') });
+  const deepPath = path.join('commands-1', 'a/'.repeat(500));
+  mkdirSync(path.join(directory, 'deep', deepPath), { recursive: true });
+  await keepSharedCache(path.join(directory, 'deep'));
+  const cache = path.join(directory, 'beside');
+  const taking = takeSharedCache(cache, '', 'references');
+  await until('the copy', () => existsSync(`${cache}.new-${process.pid}`));
+  expect(await pruneUserCache('', false)).toEqual(['images']);
+  await taking;
+  expect(existsSync(path.join(cache, deepPath))).toBe(true);
 });
 
 describe('with several releases', () => {

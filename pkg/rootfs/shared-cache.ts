@@ -1,6 +1,7 @@
 /**
  * Shares built nodes and programs between a user's clusters. `images` has all files of the latest nodes, and is what CI
- * caches. `releases` has the nodes of the most recently used releases, whose large trees are references to `trees`.
+ * caches. `releases` has the nodes of the most recently used releases, whose large trees are references to the tree store.
+ * Clusters run on that store, so it is not in the cache.
  */
 import { accessSync, constants, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { mkdir, rename, rm, stat, utimes } from 'node:fs/promises';
@@ -10,12 +11,12 @@ import { temporaryName } from '../base/files/replace-file.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
 import { linkTree, tryLink } from '../host/link-tree.ts';
 import { isRunning, listDirectory } from '../host/proc.ts';
-import { removeEmpty, removePath } from '../host/removal.ts';
+import { pruneCache, removeEmpty, removePath } from '../host/removal.ts';
 import { buildEntries, hasUsableRootfs, currentRootfs } from '../host/rootfs.ts';
 import { toolboxFor } from '../host/toolbox.ts';
-import { removeUnusedTrees, verifyTreesIfDue } from '../host/tree-store.ts';
+import { removeUnusedTrees, userTreeStore, verifyTreesIfDue } from '../host/tree-store.ts';
 import { isTrustedCache } from '../host/user-cache.ts';
-import { hasSharedTemplate, prepareSharedTemplate } from '../images/node-images/shared-template.ts';
+import { prepareSharedTemplate } from '../images/node-images/shared-template.ts';
 import { hasStoredTemplate, lostReferences, storeBuild, treeNames } from './build-references.ts';
 import { bundleRelease } from './bundle-files.ts';
 import { DownloadStore } from './download-store.ts';
@@ -31,7 +32,7 @@ export type Sharing = 'files' | 'references';
 
 type CopyCache = (from: string, to: string) => Promise<void>;
 
-const sharedTrees = (): string => path.resolve(treeStore.pathIn(cacheDirectory(process.env)));
+const sharedTrees = (): string => userTreeStore(process.env);
 const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
 const sharedReleases = (): string => userCacheFiles.releases.pathIn(cacheDirectory(process.env));
 const releaseDirectory = (release: string): string => path.join(sharedReleases(), release.replace(/\W/g, '_'));
@@ -77,6 +78,11 @@ function withCacheLock(
   return withClusterLock(directory, () => undefined, work, options);
 }
 
+/** Several caches can refer to one store, so it has a lock of its own. */
+function withStoreLock(work: () => Promise<void>, store = sharedTrees()): Promise<void> {
+  return withCacheLock(work, { isShared: false }, store);
+}
+
 export function sharedDownloads(env: Environment): DownloadStore {
   const cache = cacheDirectory(env);
   return new DownloadStore(userCacheFiles.downloads.pathIn(cache), () => isTrustedCache(cache));
@@ -98,7 +104,8 @@ export async function hasBuildFor(cache: string, bundle: string): Promise<boolea
 
 /** Whether a cache has the whole build of a release, as references. */
 async function hasStoredBuild(cache: string, release: string): Promise<boolean> {
-  return hasSharedTemplate(cache) && lostReferences(cache).length === 0 && (await builtRelease(cache)) === release;
+  if (!hasStoredTemplate(cache, sharedTrees()) || lostReferences(cache).length > 0) return false;
+  return (await builtRelease(cache)) === release;
 }
 
 /** Returns the shared build of a release, or else the latest one, much of which another release can reuse. */
@@ -120,10 +127,11 @@ export async function takeSharedCache(cache: string, bundle: string, sharing: Sh
   const userCache = cacheDirectory(process.env);
   if (existsSync(cache) || !existsSync(userCache) || !isTrustedCache(userCache)) return;
   const release = await bundleRelease(bundle);
-  const copy = sharing === 'files' ? linkWholeBuild : linkReferringBuild;
   const take = async (): Promise<void> => {
     await verifyTreesIfDue(sharedTrees());
-    await replaceWithLinks(await closestBuild(release), cache, copy);
+    const build = await closestBuild(release);
+    const refers = sharing === 'references' && hasStoredTemplate(build, sharedTrees());
+    await replaceWithLinks(build, cache, refers ? linkReferringBuild : linkWholeBuild);
   };
   await withCacheLock(take, { isShared: true });
   if (release !== undefined) await markUsed(releaseDirectory(release));
@@ -158,17 +166,22 @@ async function dropLeastUsed(directory: string): Promise<void> {
   }
 }
 
-/** Whether a cache has unpacked images, and can have hard links in the user's cache. */
-function canStoreTrees(cache: string): boolean {
-  const stamp = path.join(cacheFiles.containerd.pathIn(cache), 'digest');
-  const probe = temporaryName(sharedTrees());
+function canLinkInto(directory: string, file: string): boolean {
+  const probe = temporaryName(path.join(directory, 'probe'));
   const tryProbe = (): boolean => {
-    mkdirSync(path.dirname(probe), { recursive: true, mode: 0o700 });
-    const isLinked = tryLink(stamp, probe);
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    const isLinked = tryLink(file, probe);
     rmSync(probe, { force: true });
     return isLinked;
   };
   return attempt(tryProbe) ?? false;
+}
+
+/** Whether a cache has unpacked images, and can have hard links in the store and in the user's cache. */
+function canStoreTrees(cache: string): boolean {
+  const stamp = path.join(cacheFiles.containerd.pathIn(cache), 'digest');
+  const parents = [path.dirname(sharedTrees()), cacheDirectory(process.env)];
+  return existsSync(stamp) && parents.every((parent) => isTrustedCache(parent) && canLinkInto(parent, stamp));
 }
 
 /**
@@ -193,7 +206,6 @@ async function publishBuild(cache: string, copyRelease: CopyCache): Promise<void
     await markUsed(releaseDirectory(release));
     await dropLeastUsed(sharedReleases());
   }
-  await removeUnusedTrees(sharedTrees()).catch(() => undefined);
 }
 
 /** Whether the user's cache has the same build. */
@@ -224,7 +236,11 @@ export async function keepSharedCache(cache: string): Promise<void> {
     const publish = async (): Promise<void> => {
       if (!(await isKept(copyRelease !== undefined))) await publishBuild(cache, copyRelease ?? linkWholeBuild);
     };
-    await withCacheLock(publish, { isShared: false });
+    const publishTrees = async (): Promise<void> => {
+      await publish();
+      await removeUnusedTrees(sharedTrees()).catch(() => undefined);
+    };
+    await withCacheLock(copyRelease === undefined ? publish : () => withStoreLock(publishTrees), { isShared: false });
   } finally {
     await removePath(work);
   }
@@ -235,18 +251,33 @@ export async function keepSharedCache(cache: string): Promise<void> {
   await verifyTreesIfDue(sharedTrees());
 }
 
-/** Removes the trees that no cluster and no shared build refers to. Returns whether there were any. */
-export async function pruneSharedTrees(): Promise<boolean> {
-  const store = sharedTrees();
-  if (!existsSync(store)) return false;
-  let count = 0;
+/** Empties the user's cache while no cluster takes or publishes a build. Returns the names of the removed entries. */
+export async function pruneUserCache(bundle: string, withInstallation: boolean): Promise<readonly string[]> {
+  const cache = cacheDirectory(process.env);
+  if (!existsSync(cache)) return [];
+  let names: readonly string[] = [];
   const prune = async (): Promise<void> => {
-    count = await removeUnusedTrees(store);
-    await removeEmpty(store);
+    names = await pruneCache(cache, bundle, withInstallation);
   };
   await withCacheLock(prune, { isShared: false });
-  await removeEmpty(path.dirname(store));
-  return count > 0;
+  await removeEmpty(cache);
+  return names;
+}
+
+/** Removes the trees that no cluster and no shared build refers to. Returns the stores that had any. */
+export async function pruneSharedTrees(): Promise<readonly string[]> {
+  // Release 3.0.0 had its store in the cache.
+  const stores = new Set([sharedTrees(), treeStore.pathIn(cacheDirectory(process.env))]);
+  const prunedStores: string[] = [];
+  for (const store of [...stores].filter((directory) => existsSync(directory))) {
+    const prune = async (): Promise<void> => {
+      if ((await removeUnusedTrees(store)) > 0) prunedStores.push(store);
+    };
+    await withStoreLock(prune, store);
+    await removeEmpty(store);
+    await removeEmpty(path.dirname(store));
+  }
+  return prunedStores;
 }
 
 /**

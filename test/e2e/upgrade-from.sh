@@ -202,7 +202,7 @@ version=$(node -p 'require(process.argv[1]).version' "$release/package.json")
 if [ "${2:-}" = --in-engine ]; then check_cluster "$3"; exit; fi
 
 home=$(mktemp -d /var/tmp/upgrade-XXXXXX)
-export home XDG_STATE_HOME=$home XDG_CACHE_HOME=$home/cache KUBECONFIG=$home/kubeconfig
+export home XDG_STATE_HOME=$home XDG_CACHE_HOME=$home/cache XDG_DATA_HOME=$home/data KUBECONFIG=$home/kubeconfig
 clean_up() {
   if [ -e "$home/engine" ]; then
     test/support/docker/engine.sh stop "$home/engine"

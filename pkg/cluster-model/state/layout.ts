@@ -240,7 +240,7 @@ export const userCacheFiles = {
 };
 /** Also in the user's cache. Engines may be running on these, so only builder/store removes them. */
 export const buildStores = new StoredPath('builds');
-/** Also in the user's cache. Clusters may be running on these, so only host/tree-store.ts removes them. */
+/** In the user's data directory. Clusters may be running on these, so only host/tree-store.ts removes them. */
 export const treeStore = new StoredPath('trees');
 /** A read-only installation unpacks itself into a directory that is named by its hash. */
 export const userCacheNames = namesOf(userCacheFiles, 'lock', 'clients', '(envtest-)?[0-9a-f]{12}');

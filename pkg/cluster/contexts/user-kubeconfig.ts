@@ -9,7 +9,8 @@ import { readTextFile } from '../../base/files/text-file.ts';
 import { isJsonObject, jsonObjects } from '../../base/json.ts';
 import type { Environment, HostUser } from '../../host/host-user.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import { ownHome, sudoUser } from '../home-directories.ts';
+import { ownHome } from '../../host/host-user.ts';
+import { sudoUser } from '../home-directories.ts';
 import { KubeconfigTextError, parseEditable } from './kubeconfig-text.ts';
 
 /** Returns the files that kubectl reads. Under sudo, these are root's and the invoking user's. */

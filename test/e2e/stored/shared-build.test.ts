@@ -1,4 +1,4 @@
-// An ordinary user's clusters refer to one build in the user's cache. The tests share a cluster, and run in order.
+// An ordinary user's clusters refer to one build in the user's tree store. The tests share a cluster, and run in order.
 import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describeWith, namespacesDriver } from '../../../pkg/base/testing/host-features.ts';
@@ -76,7 +76,7 @@ describeWith(namespacesDriver)('clusters that share a build', () => {
   });
 
   test('a start that fails on a damaged build repairs it', async () => {
-    await shell('rm cache/coxswain/trees/rootfs-*/rootfs-*/usr/bin/tini-static');
+    await shell('rm .local/share/coxswain/trees/rootfs-*/rootfs-*/usr/bin/tini-static');
     expect(await shell('cx create other --quick')).toContain("the nodes' software in the cache is damaged");
     await shell('cx delete other; cx start dev');
     expect(await inNewPod('app:1', 'cat /note')).toBe('loaded');
@@ -87,12 +87,31 @@ describeWith(namespacesDriver)('clusters that share a build', () => {
     expect(await inNewPod('nginx', 'echo started')).toBe('started\n');
   });
 
-  test('a running cluster loses no data with the cache', async () => {
+  test('a running or stopped cluster needs nothing of the cache', async () => {
+    // As for a cleaner of old files, the directories stay.
+    await shell('unshare --map-auto --map-root-user find cache/coxswain ! -type d -delete');
+    expect(await inNewPod('nginx', 'echo started')).toBe('started\n');
+    await shell('cx stop dev; unshare --map-auto --map-root-user rm -r cache/coxswain');
+    await shell('DEBIAN_MIRROR=http://127.0.0.1:1 cx start dev --workers=1');
+    expect(await inNewPod('app:1', 'cat /note', 'w1-k8s')).toBe('loaded');
+    await shell('cx start dev --workers=0');
+  });
+
+  test('prune is safe beside creations', async () => {
+    await user.takeBuild();
+    await shell(`cx create first --quick & first=$!
+      cx create second --quick & second=$!
+      until [ -e state/coxswain/clusters/first/cache ] && [ -e state/coxswain/clusters/second/cache ]; do sleep 0.1; done
+      while kill -0 $first 2> /dev/null; do cx prune || exit; done
+      wait $first && wait $second && cx delete first && cx delete second`);
+  }, 600_000);
+
+  test('a running cluster loses no data with the tree store', async () => {
     await inNewPod('busybox', 'echo kept > /data/note');
     await shell(`export COXSWAIN_CLUSTER=dev
       cx shell m-k8s -- ctr --namespace=k8s.io images tag docker.io/library/nginx:1.22.1 docker.io/library/own:1
       cx kubectl create configmap latest
-      rm -r cache/coxswain`);
+      rm -rf cache/coxswain .local/share/coxswain`);
     // This stands for the downloads.
     await user.takeBuild();
     await shell('cx start dev');
@@ -106,8 +125,10 @@ describeWith(namespacesDriver)('clusters that share a build', () => {
   test('prune removes a build when its last cluster is gone', async () => {
     await shell('cx create other --quick; cx delete other; cx create other --quick; cx prune');
     const cache = path.join(user.home, 'cache/coxswain');
-    expect(readdirSync(cache)).toEqual(['trees']);
-    await shell('cx delete --all; cx prune');
+    const data = path.join(user.home, '.local/share/coxswain');
     expect(existsSync(cache)).toBe(false);
+    expect(readdirSync(data)).toEqual(['trees']);
+    await shell('cx delete --all; cx prune');
+    expect(existsSync(data)).toBe(false);
   });
 });

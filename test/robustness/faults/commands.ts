@@ -54,7 +54,9 @@ const create = (flag: string, check: (user: User) => Promise<void>): Command => 
 const firstCreate: Command = {
   async prepare(user) {
     await user.restore('no cluster');
-    await user.laptop.root('rm -r home/.cache/coxswain/{images/containerd,releases,trees}; sync -f home');
+    await user.laptop.root(
+      'rm -r home/.cache/coxswain/{images/containerd,releases} home/.local/share/coxswain; sync -f home',
+    );
     return { args: ['create', 'dev', '--quick'] };
   },
   async recover(user, { args }) {

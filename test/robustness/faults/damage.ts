@@ -73,7 +73,7 @@ export function userCache(user: User): Promise<Cases> {
   return cacheCases(user, 'home/.cache/coxswain/images', async (damage) => {
     await user.restore('no cluster');
     // A CI system restores only this directory.
-    await user.laptop.root('rm -r home/.cache/coxswain/{releases,trees}');
+    await user.laptop.root('rm -r home/.cache/coxswain/releases home/.local/share/coxswain');
     await damage();
     await user.boot('create', 'dev', '--quick');
     await user.addData();
@@ -83,7 +83,7 @@ export function userCache(user: User): Promise<Cases> {
 
 /** Damages the trees to which the user's clusters refer, as a cleaner does while a cluster is stopped. */
 export function sharedTrees(user: User): Promise<Cases> {
-  const store = 'home/.cache/coxswain/trees';
+  const store = 'home/.local/share/coxswain/trees';
   const patterns = {
     'root filesystem': 'rootfs-*',
     commands: 'commands-*',

@@ -7,7 +7,7 @@ import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts'
 import { hostCaBundle } from '../../../images/outbound/host-cas.ts';
 import type { ImageBuild } from '../../../rootfs/build-images.ts';
 import { scriptCommand } from '../../../host/shell-script.ts';
-import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './container-config.ts';
+import { downloadVariables, loopbackPortsOf, sharedCacheVariables, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchive } from './container-files.ts';
 import { hasStatus, isConflict, startContainer, unlessMissing } from './engine.ts';
@@ -89,7 +89,7 @@ function createBuilder(docker: Docker, Image: string): Promise<Docker.Container>
     Cmd: [...scriptCommand('build-in-container.sh', args)],
     // With a terminal, the build prints each step when it starts.
     Tty: true,
-    Env: [...downloadVariables(process.env), `SSL_CERT_FILE=${caFile}`, `XDG_CACHE_HOME=${sharedCache}`],
+    Env: [...downloadVariables(process.env), `SSL_CERT_FILE=${caFile}`, ...sharedCacheVariables],
     // containerd needs its own mounts and namespaces to unpack images.
     HostConfig: { CapAdd: ['SYS_ADMIN'], SecurityOpt: ['apparmor=unconfined', 'label=disable'], Mounts: [volumeMount] },
   });

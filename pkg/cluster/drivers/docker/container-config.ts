@@ -14,7 +14,11 @@ import { engineSettings, nodeContainer } from './node-container.ts';
 /** All clusters of an engine share one volume, so that they share the files of their images by hard links. */
 export const volumeName = 'coxswain';
 export const volumeMount = { Type: 'volume', Source: volumeName, Target: '/coxswain' } as const;
-export const sharedCache = `${volumeMount.Target}/cache`;
+const sharedCache = `${volumeMount.Target}/cache`;
+export const sharedCacheVariables: readonly string[] = [
+  `XDG_CACHE_HOME=${sharedCache}`,
+  `XDG_DATA_HOME=${sharedCache}`,
+];
 
 /** The API server's port on the host. */
 export const portLabel = 'io.coxswain.port';
@@ -103,7 +107,7 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
   const registry = registryPort === undefined ? {} : { [`${registryPort}/tcp`]: at(registryPort) };
   const ports = { [`${apiPort}/tcp`]: at(hostPort), ...registry };
   const [binds, loopback] = [bindsOf(settings.mounts), loopbackPortsOf(settings, env).join()];
-  const variables = [`PATH=${standardPath}`, 'HOME=/root', `XDG_CACHE_HOME=${sharedCache}`, ...downloadVariables(env)];
+  const variables = [`PATH=${standardPath}`, 'HOME=/root', ...sharedCacheVariables, ...downloadVariables(env)];
   // A rootless engine cannot create devices. Podman's containers are privileged, and have them all.
   const tun = { PathOnHost: '/dev/net/tun', PathInContainer: '/dev/net/tun', CgroupPermissions: 'rwm' };
   return {

@@ -317,7 +317,7 @@ export class NamespaceDriver implements NodeDriver {
     return this.hasLostTrees || !(await hasUsableRootfs(this.#cache));
   }
 
-  /** Whether the cluster refers to trees in the user's cache that are missing, or known to be damaged. */
+  /** Whether the cluster refers to trees in the user's store that are missing, or known to be damaged. */
   get hasLostTrees(): boolean {
     const store = treeStoreOfCache(this.#cache);
     const hasLostLayers = nodeContainerdRoots(this.#paths.root).some((root) => lostLayers(root, store).length > 0);
