@@ -148,7 +148,7 @@ export const commands = {
         ...flag,
         description: 'Publish the API server on this port of 127.0.0.1. Default: a free port.',
       })),
-      ...settingFlags('new', (row) => row.name === 'mounts'),
+      ...settingFlags('new', (row) => row.name === 'mounts' || row.name === 'links'),
       kubeconfig,
       retain,
     ],

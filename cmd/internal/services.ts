@@ -12,6 +12,7 @@ import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address
 import { HostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
 import { sandboxPid } from '../../pkg/host/sandbox-process.ts';
+import type { LinkDirectories } from '../../pkg/host-network/uplink/cluster-links.ts';
 import { nodeResolver } from '../../pkg/host-network/uplink/node-resolver.ts';
 import { socketsFromHost, socketsInSandbox } from '../../pkg/host-network/uplink/sandbox-sockets.ts';
 import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/host-network/uplink/image-host.ts';
@@ -98,10 +99,14 @@ function forwardedRegistries(root: string): readonly Runnable[] {
   ];
 }
 
+function linkDirectories(root: string): LinkDirectories {
+  return { stateDirectory: path.dirname(root), clustersDirectory: clustersDirectory(process.env) };
+}
+
 /** Lets other clusters reach this one. An offline cluster also reaches them through the forwarder. */
 function clusterLinks(root: string, apiServer: Target, logger: Logger): readonly Runnable[] {
   const isOffline = readRegistryConfig(root)?.network.offline === true;
-  const options = { clustersDirectory: clustersDirectory(process.env), isOffline, logger };
+  const options = { ...linkDirectories(root), isOffline, logger };
   return [
     apiSocketServer(sandboxFiles.apiSocket.pathIn(root), apiServer),
     ...(isOffline ? [nodeResolver(socketsInSandbox(), options)] : []),
@@ -131,7 +136,7 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   const key = must(config.key, 'a cluster with an uplink has a key');
   const sandbox = must(sandboxPid(root), 'the uplink process ends with its sandbox');
   const hostAccess = new HostAccess(root, sandbox, config, logger);
-  const resolverOptions = { clustersDirectory: clustersDirectory(process.env), isOffline: false, logger };
+  const resolverOptions = { ...linkDirectories(root), isOffline: false, logger };
   return [
     new Uplink({
       root,

@@ -178,12 +178,12 @@ export async function forkCluster(
   request: CreateRequest,
   frontEnd?: FrontEnd,
 ): Promise<CreatedCluster> {
-  const { apiPort, mounts } = request.spec;
+  const { apiPort, links, mounts } = request.spec;
   // A fork with the name of its source would wait for its own lock.
   const location = clusters.locate(request.cluster);
   requireFree({ request, location, local: new LocalCluster(location.stateDirectory, clusters.host) });
   return source.fork(
-    (spec, options) => createCluster(clusters, { ...request, ...options, spec: { ...spec, apiPort } }, frontEnd),
+    (spec, options) => createCluster(clusters, { ...request, ...options, spec: { ...spec, apiPort, links } }, frontEnd),
     mounts,
   );
 }

@@ -7,12 +7,11 @@ import { OptionError } from '../base/option-error.ts';
 import { hasCluster } from '../cluster-model/state/cluster-record.ts';
 import type { StoredRecord } from '../cluster-model/state/formats.ts';
 import { defaultStateDirectory, stateFiles } from '../cluster-model/state/layout.ts';
+import { clusterNamePattern } from '../cluster-model/settings/spec-values.ts';
 import type { Environment } from '../host/host-user.ts';
 import { clustersDirectory } from './home-directories.ts';
 
 export const defaultName = 'default';
-
-const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
 
 /** Where a cluster is, or will be. */
 export interface ClusterLocation {
@@ -58,7 +57,7 @@ export function isSameDirectory(first: string, second: string): boolean {
 /** Lists the subdirectories that could be named clusters. */
 export function namesIn(directory: string): readonly string[] {
   const names = existsSync(directory) ? readdirSync(directory).sort() : [];
-  return names.filter((name) => namePattern.test(name));
+  return names.filter((name) => clusterNamePattern.test(name));
 }
 
 /** The state directories of the current user's clusters. */
@@ -74,7 +73,7 @@ export class ClusterDirectories {
 
   /** Throws for an invalid name. */
   directoryOf(name: string): string {
-    if (namePattern.test(name)) return path.join(this.root, name);
+    if (clusterNamePattern.test(name)) return path.join(this.root, name);
     throw new OptionError(
       `"${name}" is not a valid cluster name: use at most 50 lowercase letters, digits, "-" and ".", with a letter or digit at each end`,
     );
@@ -85,7 +84,7 @@ export class ClusterDirectories {
     if (!isPath(cluster)) return { name: cluster, stateDirectory: this.directoryOf(cluster) };
     const stateDirectory = path.resolve(cluster);
     const { dir, base } = path.parse(stateDirectory);
-    if (namePattern.test(base) && isSameDirectory(dir, this.root)) return this.locate(base);
+    if (clusterNamePattern.test(base) && isSameDirectory(dir, this.root)) return this.locate(base);
     return { name: undefined, stateDirectory };
   }
 

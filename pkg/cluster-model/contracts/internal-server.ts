@@ -4,6 +4,9 @@ import { apiPort, kindHostname } from './topology.ts';
 
 const internalDomain = 'api.coxswain.internal';
 
+/** The value of the setting `links` that stands for every cluster of the user. */
+export const allClusters = 'all';
+
 /** Each API server's certificate has this name. It is the same for all clusters, so it also fits a fork. */
 export const internalWildcard = `*.${internalDomain}`;
 

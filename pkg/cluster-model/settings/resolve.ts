@@ -77,6 +77,8 @@ export function resolveSpec(
     withChanges(spec, {
       disable: preferred.disable && [...new Set([...(given.disable ?? []), ...preferred.disable])],
       apiPort: hasSetting(spec, 'apiPort') ? (spec.apiPort ?? host.freePort) : undefined,
+      // A copy has the credentials of its source, with which it would control the same clusters.
+      links: spec.links ?? (isRestored ? [] : undefined),
       // A cluster that was created offline stays offline in a shell without COXSWAIN_OFFLINE.
       offline: spec.offline ?? host.isOffline,
       nodeNetwork: needsNetwork ? freeNodeNetwork(spec, host.routes ?? []) : undefined,

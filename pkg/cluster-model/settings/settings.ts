@@ -6,10 +6,11 @@ import { defaultKubernetesVersion, kubernetesVersions } from '../../base/kuberne
 import { defaultServiceCidr } from '../config/address-ranges.ts';
 import type { ComponentVolume, KubeadmPatch } from '../config/component-settings.ts';
 import { driverNames, parseDriver } from '../contracts/driver-features.ts';
+import { allClusters } from '../contracts/internal-server.ts';
 import { podNetworkCidr } from '../contracts/topology.ts';
 import * as types from './setting-types.ts';
 import { boolean, integer, listOf, ofKindFile, oneOf, scalar, setting } from './setting.ts';
-import { caFile, parsePort, registryName } from './spec-values.ts';
+import { caFile, linkedClusterName, parsePort, registryName } from './spec-values.ts';
 
 /** The drivers that support a setting, unless its row names others. */
 const drivers = ['namespaces', 'docker'] as const;
@@ -96,6 +97,14 @@ export const settings = {
     default: [],
     description: "Let pods reach this port of the host's 127.0.0.1 as host.coxswain.internal.",
     changeDescription: "Also let pods reach this port of the host's 127.0.0.1. No node restarts.",
+  }),
+  links: setting({
+    ...ofInstance,
+    flag: 'link',
+    type: listOf({ value: 'NAME' }, `List of cluster names, or "${allClusters}"`, linkedClusterName),
+    default: [allClusters],
+    description: `Let pods reach the API server of this cluster. Default: ${allClusters}, or none for a fork or a restored cluster.`,
+    changeDescription: `Let pods reach only the API servers of these clusters, or of ${allClusters} or none. No node restarts.`,
   }),
   offline: setting({
     ...ofHost,

@@ -89,11 +89,19 @@ export function registryMirror(registry: string, url: string): RegistryMirror {
   return { registry, url };
 }
 
+export const clusterNamePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
+
 /** Returns a registry's name as full image names spell it. */
 export function registryName(text: string): string {
   if (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d+)?$/i.test(text))
     throw new OptionError(`"${text}" is not the name of a registry, such as docker.io`);
   return text.replace(/^(index|registry-1)\.docker\.io$/, 'docker.io');
+}
+
+/** The cluster may be created later. */
+export function linkedClusterName(text: string): string {
+  if (!clusterNamePattern.test(text)) throw new OptionError(`"${text}" is not the name of a cluster`);
+  return text;
 }
 
 /** Parses REGISTRY=URL. */

@@ -30,6 +30,7 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
   mounts: [{ hostPath: '/src', nodePath: '/src', readOnly: true }],
   ports: [{ listenAddress: '127.0.0.1', hostPort: 8080, node: 'm-k8s', containerPort: 80, protocol: 'TCP' }],
   hostLoopbackPorts: [5432],
+  links: ['spoke'],
   offline: true,
   registryPort: 5001,
   mirrors: [{ registry: 'docker.io', url: 'https://mirror.example' }],
@@ -54,11 +55,11 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
 
 type Input = (spec: BackendContext['spec'], recorded: ClusterSpec) => unknown;
 
-/** The port forwarder reads the mappings from a file, and a quick cluster does not run kubeadm. */
+/** The port forwarder reads the mappings and the links from files, and a quick cluster does not run kubeadm. */
 const namespacesInput: Input = async (spec) => {
   const node = new FakeNode('m-k8s');
   const args = spec.quick ? [] : await initArguments(node, undefined, spec, 'token');
-  return [sandboxConfigOf(spec), spec.ports, args, [...node.files]];
+  return [sandboxConfigOf(spec), spec.ports, spec.links, args, [...node.files]];
 };
 
 /** The driver itself reads the CA files, chooses the place of the build, and keeps its network off the ranges. */
@@ -67,7 +68,14 @@ const dockerInput: Input = async (spec, recorded) => {
   const request = { label: '/state', engine, env: {}, cas: spec.caFiles.join(), hostPort: spec.apiPort, aliases: [] };
   const inside = specsInContainer(spec, { recorded: spec, changes: recorded }).spec;
   const container = containerConfig({ ...request, settings: clusterSettingsOf(spec) });
-  return [container, spec.ports, spec.build, rangesOf(spec), await namespacesInput(completeSpec(inside), inside)];
+  return [
+    container,
+    spec.ports,
+    spec.links,
+    spec.build,
+    rangesOf(spec),
+    await namespacesInput(completeSpec(inside), inside),
+  ];
 };
 
 const backends: Record<string, readonly [ClusterSpec, Input]> = {

@@ -72,7 +72,9 @@ class ClusterOperations {
   /** A cluster that cannot have checkpoints, such as one of the vagrant driver, is still usable without `reset`. */
   async saveInitialState(): Promise<void> {
     try {
-      await this.#run((cluster) => cluster.checkpoint(this.#initial));
+      // The pods of a cluster that was found are the user's, who has not asked for a restart.
+      const restartPods = this.#running.foundState === 'none';
+      await this.#run((cluster) => cluster.checkpoint(this.#initial, { restartPods }));
     } catch (cause) {
       const problem = `cannot reset the cluster, because its initial state was not saved: ${errorMessage(cause)}`;
       const fix = cause instanceof ClusterError ? cause.advice : 'stop the cluster, and start another one';

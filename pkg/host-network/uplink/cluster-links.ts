@@ -1,10 +1,10 @@
-import { readdir } from 'node:fs/promises';
-import { Server } from 'node:net';
+import { Server, type Socket } from 'node:net';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { clusterOfHostname, isInternalHostname } from '../../cluster-model/contracts/internal-server.ts';
 import { apiPort } from '../../cluster-model/contracts/topology.ts';
+import { listLinkedClusters } from '../../cluster-model/state/linked-clusters.ts';
 import { connectToApiSocket } from '../forwarding/api-socket.ts';
 import { relayConnections } from '../forwarding/forward.ts';
 import type { SandboxSockets } from './sandbox-sockets.ts';
@@ -13,6 +13,13 @@ import type { LocalAnswer } from './local-answer.ts';
 /** The addresses are link-local, so they hide no network of the host or the cluster. */
 const addressPrefix = '169.254.54.';
 const linksMax = 254;
+
+export interface LinkDirectories {
+  /** That of the sandbox's own cluster, whose record names the links. */
+  readonly stateDirectory: string;
+  /** Holds the state directories of the user's named clusters. */
+  readonly clustersDirectory: string;
+}
 
 interface Link {
   readonly address: string;
@@ -25,21 +32,21 @@ interface Link {
  * another program may have taken while the cluster is stopped.
  */
 export class ClusterLinks {
-  readonly #clustersDirectory: string;
+  readonly #directories: LinkDirectories;
   readonly #sockets: SandboxSockets;
   readonly #logger: Logger;
   /** By the name of the cluster. The one that was looked up last comes last. */
   readonly #links = new Map<string, Link>();
 
-  constructor(clustersDirectory: string, sockets: SandboxSockets, logger: Logger) {
-    this.#clustersDirectory = clustersDirectory;
+  constructor(directories: LinkDirectories, sockets: SandboxSockets, logger: Logger) {
+    this.#directories = directories;
     this.#sockets = sockets;
     this.#logger = logger;
   }
 
   /** Returns undefined for a name that is left to the host's name servers. */
   async lookUp(hostname: string): Promise<LocalAnswer | undefined> {
-    const cluster = await clusterOfHostname(hostname, () => readdir(this.#clustersDirectory).catch(() => []));
+    const cluster = await clusterOfHostname(hostname, () => this.#listLinked());
     if (cluster === undefined) return isInternalHostname(hostname) ? { error: 'NXDOMAIN' } : undefined;
     const link = this.#links.get(cluster) ?? this.#open(cluster);
     this.#links.delete(cluster);
@@ -54,14 +61,23 @@ export class ClusterLinks {
     }
   }
 
+  #listLinked(): Promise<readonly string[]> {
+    return listLinkedClusters(this.#directories.stateDirectory, this.#directories.clustersDirectory);
+  }
+
+  /** A pod can remember the address of a link that the user has removed. */
+  async #connect(cluster: string): Promise<Socket> {
+    if (!(await this.#listLinked()).includes(cluster)) throw new Error(`there is no link to ${cluster}`);
+    return connectToApiSocket(path.join(this.#directories.clustersDirectory, cluster));
+  }
+
   #open(cluster: string): Link {
     const address = this.#takeAddress();
-    const stateDirectory = path.join(this.#clustersDirectory, cluster);
     const listen = async (): Promise<Server> => {
       await this.#sockets.addAddress(address);
       const [listener] = await this.#sockets.open([{ protocol: 'TCP', address, candidates: [apiPort] }]);
       if (!(listener?.server instanceof Server)) throw new Error(`cannot listen on ${address}:${apiPort}`);
-      relayConnections(listener.server, () => connectToApiSocket(stateDirectory));
+      relayConnections(listener.server, () => this.#connect(cluster));
       return listener.server;
     };
     return { address, server: listen() };

@@ -1,6 +1,6 @@
 // The sandbox's sockets are ports of the loopback interface here.
 import { Resolver } from 'node:dns/promises';
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { type Duplex, PassThrough, Readable } from 'node:stream';
@@ -9,7 +9,8 @@ import { runDuringTest, VirtualDependencies } from '../../base/testing/service-r
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { until } from '../../base/testing/until.ts';
 import { internalHostname } from '../../cluster-model/contracts/internal-server.ts';
-import { forwarderFiles, sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import { completeSpec } from '../../cluster-model/settings/resolve.ts';
+import { forwarderFiles, sandboxFiles, sandboxOf, stateFiles } from '../../cluster-model/state/layout.ts';
 import { openApiSocket } from '../forwarding/api-socket.ts';
 import { openPort, type PortRequest } from '../forwarding/forward-listen.ts';
 import { nodeResolver } from './node-resolver.ts';
@@ -17,13 +18,22 @@ import type { SandboxSockets } from './sandbox-sockets.ts';
 import { joinStreams } from '../../base/join-streams.ts';
 
 let clustersDirectory: string;
+let stateDirectory: string;
 /** The loopback port that stands for each ADDRESS:PORT/PROTOCOL of the sandbox. */
 const ports = new Map<string, number>();
 const addresses = new Set<string>();
 const closers: (() => Promise<void>)[] = [];
 
+function setLinks(links: readonly string[]): void {
+  const record = { version: 3, migration: 0, isComplete: true, spec: completeSpec({ links }) };
+  writeFileSync(stateFiles.record.pathIn(stateDirectory), JSON.stringify(record));
+}
+
 beforeEach(() => {
   clustersDirectory = temporaryDirectory('clusters-');
+  stateDirectory = path.join(clustersDirectory, 'own');
+  mkdirSync(stateDirectory);
+  setLinks(['all']);
   ports.clear();
   addresses.clear();
 });
@@ -45,7 +55,7 @@ function fakeSockets(takenProtocol?: string): SandboxSockets {
 
 async function startResolver(): Promise<Resolver> {
   const { logger } = new VirtualDependencies();
-  runDuringTest(nodeResolver(fakeSockets(), { clustersDirectory, isOffline: true, logger }));
+  runDuringTest(nodeResolver(fakeSockets(), { stateDirectory, clustersDirectory, isOffline: true, logger }));
   await until('the resolver', () => ports.size === 2);
   const resolver = new Resolver({ tries: 1 });
   resolver.setServers([`127.0.0.1:${ports.get('169.254.53.3:53/UDP')}`]);
@@ -81,6 +91,21 @@ test('each name leads to its cluster, also if that starts later', async () => {
   await expect(resolver.resolve6('a-b-control-plane')).rejects.toThrow('ENODATA');
 });
 
+test('a cluster reaches only itself and its links, also at an address that a pod has remembered', async () => {
+  for (const name of ['own', 'source', 'spoke']) await startCluster(name);
+  setLinks(['spoke']);
+  const resolver = await startResolver();
+  expect(await request(resolver, internalHostname('own'))).toBe('own');
+  expect(await request(resolver, internalHostname('spoke'))).toBe('spoke');
+  await expect(request(resolver, internalHostname('source'))).rejects.toThrow('ENOTFOUND');
+  await expect(request(resolver, 'source-control-plane')).rejects.toThrow('ESERVFAIL');
+
+  const [address] = await resolver.resolve4(internalHostname('spoke'));
+  setLinks([]);
+  const connection = connect(ports.get(`${address}:6443/TCP`) ?? 0, '127.0.0.1').end('hello');
+  await expect(text(connection)).rejects.toThrow(/ECONNRESET|EPIPE/);
+});
+
 test('a stopped cluster resets connections, and an offline one resolves nothing else', async () => {
   mkdirSync(path.join(clustersDirectory, 'stopped'));
   const resolver = await startResolver();
@@ -106,7 +131,7 @@ test('the addresses outlast any number of temporary clusters', async () => {
 
 test('the resolver takes its address only if it can listen on both protocols', async () => {
   const { logger, logged } = new VirtualDependencies();
-  runDuringTest(nodeResolver(fakeSockets('UDP'), { clustersDirectory, isOffline: false, logger }));
+  runDuringTest(nodeResolver(fakeSockets('UDP'), { stateDirectory, clustersDirectory, isOffline: false, logger }));
   await until('the warning', () => logged.length === 1);
   expect(addresses.size).toBe(0);
 });

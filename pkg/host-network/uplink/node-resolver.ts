@@ -4,16 +4,14 @@ import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import type { HostListener } from '../forwarding/forward-listen.ts';
 import { loopbackRequests } from '../forwarding/forward-loopback.ts';
-import { ClusterLinks } from './cluster-links.ts';
+import { ClusterLinks, type LinkDirectories } from './cluster-links.ts';
 import type { LocalLookup } from './local-answer.ts';
 import type { SandboxSockets } from './sandbox-sockets.ts';
 import { uplinkNetwork } from './uplink-firewall.ts';
 import { hostNameServers, relayQueries } from './uplink-resolver.ts';
 
-export interface NodeResolverOptions {
-  /** Holds the state directories of the user's named clusters. */
-  readonly clustersDirectory: string;
-  /** Resolves only the names of those clusters. */
+export interface NodeResolverOptions extends LinkDirectories {
+  /** Resolves only the names of the linked clusters. */
   readonly isOffline: boolean;
   readonly logger: Logger;
 }
@@ -38,9 +36,9 @@ export async function openNodeResolver(sockets: SandboxSockets, lookUp: LocalLoo
 
 /** It runs in the uplink process. An offline cluster needs no such process, so its port forwarder runs it. */
 export function nodeResolver(sockets: SandboxSockets, options: NodeResolverOptions): Runnable {
-  const { clustersDirectory, isOffline, logger } = options;
+  const { isOffline, logger } = options;
   async function run(signal: AbortSignal): Promise<void> {
-    const links = new ClusterLinks(clustersDirectory, sockets, logger);
+    const links = new ClusterLinks(options, sockets, logger);
     const lookUp: LocalLookup = async (hostname) =>
       (await links.lookUp(hostname)) ?? (isOffline ? { error: 'SERVFAIL' } : undefined);
     const listeners = await openNodeResolver(sockets, lookUp).catch((err: unknown) => {

@@ -92,6 +92,33 @@ test('a pod reaches a later cluster by both names, also after restarts with an o
   await coxswain(['delete', 'spoke']);
 });
 
+test('a fork and a restored cluster reach their source only by a link that the user names', async () => {
+  const reachesHub = (name: string): Promise<string> => {
+    const script = 'curl -ks -o /dev/null https://hub.api.coxswain.internal:6443 && echo yes || echo no';
+    return coxswain(['shell', `--name=${name}`, '--', 'sh', '-c', script]);
+  };
+  await coxswain(['fork', 'hub', 'copy']);
+  expect(await reachesHub('copy')).toBe('no\n');
+  await followManual('--link=');
+  expect(await reachesHub('copy')).toBe('yes\n');
+  const file = path.join(directory, 'copy.tar');
+  await coxswain(['save', 'copy', file]);
+  await coxswain(['delete', 'copy']);
+  await coxswain(['create', 'restored', `--from=${file}`]);
+  expect(await reachesHub('restored')).toBe('no\n');
+  await coxswain(['delete', 'restored']);
+});
+
+test('a library leaves the pods of a cluster that it has found', async () => {
+  const readStart = (): Promise<string> =>
+    inHubPod("process.stdout.write(require('fs').readFileSync('/proc/1/stat', 'utf8').split(' ')[21])");
+  const started = await readStart();
+  const script = `require(${JSON.stringify(repository)}).startCluster({ stateDirectory: process.argv[1] })
+    .then((cluster) => cluster.stop())`;
+  await mustRun(process.execPath, ['-e', script, path.join(directory, 'coxswain/clusters/hub')], { env });
+  expect(await readStart()).toBe(started);
+});
+
 test('loopback ports open and close one by one, also in parallel, and no node restarts', async () => {
   const ports = [await serve('first'), await serve('second'), await serve('third')];
   await inHubPod("require('fs').writeFileSync('/tmp/marker', 'same container')");

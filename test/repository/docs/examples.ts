@@ -59,6 +59,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'kubectl expose': running,
     'kubectl get ingress': running,
     '--close-host-loopback-port': 'test/e2e/network/cluster-links.test.ts',
+    '--link=': 'test/e2e/network/cluster-links.test.ts',
     'spoke --internal': 'test/e2e/network/cluster-links.test.ts',
   },
   'docs/storage.md': {

@@ -34,6 +34,7 @@ import {
   clusterSettingsOf,
   specOfNodes,
 } from '../../../cluster-model/settings/cluster-spec.ts';
+import { allClusters } from '../../../cluster-model/contracts/internal-server.ts';
 import { throwIfInterrupted, type ShutdownResult } from '../../modes/shutdown/shut-down.ts';
 import { reportFullDisk } from '../../../cluster-model/state/disk-full.ts';
 import type {
@@ -89,7 +90,13 @@ export interface AgentMethods {
 }
 
 /** The settings that the host and the container's configuration implement. */
-const ofHost: ClusterSpec = { apiPort: undefined, ports: undefined, caFiles: undefined, build: undefined };
+const ofHost: ClusterSpec = {
+  apiPort: undefined,
+  ports: undefined,
+  caFiles: undefined,
+  build: undefined,
+  links: [allClusters],
+};
 
 /** Returns the settings for the cluster in the container: all of them, and those that an existing cluster gets. */
 export function specsInContainer(

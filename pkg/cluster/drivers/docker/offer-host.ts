@@ -1,11 +1,11 @@
 /** Decides what the container of a cluster reaches on its host. It runs in the cluster's process on the host. */
-import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import { watchPath } from '../../../base/files/watch-path.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
 import { forwarderFiles, stateFiles } from '../../../cluster-model/state/layout.ts';
+import { listLinkedClusters } from '../../../cluster-model/state/linked-clusters.ts';
 import { connectToApiSocket } from '../../../host-network/forwarding/api-socket.ts';
 import { connectFirst } from '../../../host-network/forwarding/forward.ts';
 import { HostRelay } from './host-relay.ts';
@@ -49,7 +49,7 @@ export async function offerHost(
   });
   const offer = async (): Promise<void> => {
     const allowedPorts = forwarderFiles.allowedPorts.read(stateDirectory)?.split(',').map(Number) ?? [];
-    const clusters = await readdir(clustersDirectory).catch(() => []);
+    const clusters = await listLinkedClusters(stateDirectory, clustersDirectory);
     // A single cluster is spared the memory of the relay.
     const isAlone = clusters.every((name) => path.join(clustersDirectory, name) === stateDirectory);
     relay.offer({
@@ -59,8 +59,9 @@ export async function offerHost(
   };
   const report = (): Promise<void> => forwarderFiles.openPorts.write(stateDirectory, appliedPorts);
   const onChange = (): void => queue.add('offer');
+  const names = [forwarderFiles.allowedPorts.name, stateFiles.record.name];
   const stops = [
-    watchPath(stateDirectory, { clock: deps.clock, fallbackMs, names: [forwarderFiles.allowedPorts.name] }, onChange),
+    watchPath(stateDirectory, { clock: deps.clock, fallbackMs, names }, onChange),
     watchPath(clustersDirectory, { clock: deps.clock, fallbackMs }, onChange),
   ];
   try {
