@@ -14,6 +14,7 @@ import { routePods } from './0013-routed-pods.ts';
 import { splitControlPlane } from './0014-all-in-one.ts';
 import { convertNodeContainers } from './0015-node-containers.ts';
 import { rewriteLenientValues } from './0016-lenient-values.ts';
+import { takeTreesOutOfCache } from './0017-trees-out-of-cache.ts';
 import type { Migration } from './migration.ts';
 
 /** A record has the number of the last one that has finished, counted from 1. Add new ones only at the end. */
@@ -34,4 +35,5 @@ export const migrations: readonly Migration[] = [
   splitControlPlane,
   convertNodeContainers,
   rewriteLenientValues,
+  takeTreesOutOfCache,
 ];
