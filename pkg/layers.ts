@@ -37,7 +37,7 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
     audit outgoing contracts files storage`),
   // From the pod workers down to the host's interfaces.
   'pkg/kubelet': words(`
-    work server eviction settings runtime node volumes certificates images placement observed devices cgroups cluster
+    work server eviction settings runtime checkpoint node volumes certificates images placement observed devices cgroups cluster
     logs pinning probes shutdown sources pod plugins contracts host`),
   // From the commands down to the configuration.
   'pkg/kubeadm': words(`

@@ -7,6 +7,7 @@ import { LimitFiles } from './cgroups/limit-files.ts';
 import { MemoryLimiter } from './cgroups/memory-limiter.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { assertUsableCgroups, assertUsableSwap } from './cgroups/usable-cgroups.ts';
+import { PodBoots } from './checkpoint/pod-boots.ts';
 import { ApiPods } from './cluster/api-pods.ts';
 import { ClusterObjects } from './cluster/cluster-objects.ts';
 import { StatusWriter } from './cluster/status-writer.ts';
@@ -120,6 +121,7 @@ interface Observed extends Ground {
   readonly cache: RuntimeCache;
   /** Undefined if the node has cgroups, or cannot show containers their limits. */
   readonly oomKilled: ContainerMarks | undefined;
+  readonly boots: PodBoots;
   readonly prober: Prober;
   readonly pressures: PressureWatch;
   readonly shutdownState: ShutdownState;
@@ -168,8 +170,10 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
   const limitFiles = new LimitFiles({ ...deps, hasCgroups: deps.processPaths === undefined });
   const cache = new RuntimeCache({ cri, clock, logger, replaced, oomKilled, onChange: triggers.syncSoon });
   const hostIp = (): string => addresses[0] ?? '127.0.0.1';
+  const boots = new PodBoots({ ...deps, cache, records: below.records });
   const prober = new Prober({
     ...deps,
+    formerPorts: (uid) => boots.savedPod(uid)?.ports ?? [],
     runProbe: (probe, target) => runProbe({ cri, clock, version: settings.features.version }, probe, target),
     listensOn: (ports, { containerId }) => listensOn(deps, ports, containerId),
     events,
@@ -186,7 +190,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
     isShuttingDown: () => shutdownState.isShuttingDown,
     onReadiness: triggers.syncAllSoon,
   });
-  return { ...below, cgroups, limitFiles, cache, oomKilled, prober, pressures, shutdownState, agent };
+  return { ...below, cgroups, limitFiles, cache, oomKilled, boots, prober, pressures, shutdownState, agent };
 }
 
 /** Whether every pod source has synced. Only then can unknown pods be removed and their devices freed. */
@@ -246,6 +250,7 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
     ids: deps.subordinateIds,
     mappedIds: deps.mappedIds,
     handlers: () => agent.handlers,
+    formerFirstId: (uid) => below.boots.savedPod(uid)?.rootId,
   });
   return { ...below, allocations, devices, placement, userNamespaces };
 }
@@ -278,6 +283,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
       events,
       onPulled: () => agent.imagesChanged(),
       records: pullRecords,
+      boots: below.boots,
       nodeCredentials: async (image, pod) => deps.nodeCredentials?.(image, { pod, objects }) ?? [],
     },
     { parallelMax: settings.parallelImagePulls },

@@ -126,8 +126,9 @@ export class Kubelet implements Runnable {
 
   /** Resolves when all state for the next kubelet is on disk. */
   async #finish(): Promise<void> {
-    const { prober, allocationFiles, placement, devices } = this.parts;
+    const { prober, boots, allocationFiles, placement, devices } = this.parts;
     prober.stop();
+    boots.stop();
     // Otherwise the allocations of pods that have not synced yet would be missing.
     if (areAllPodsKnown(this.parts))
       await allocationFiles.write().catch((err: unknown) => {

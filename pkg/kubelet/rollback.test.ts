@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../base/assert.ts';
 import { noteRollback } from '../base/rollbacks.ts';
@@ -11,6 +11,16 @@ let uid: string;
 
 const rollback = () => must(rig.kubelet.parts.rollback, 'the kubelet has an API server');
 const webStatus = () => must(rig.pod('web')?.status?.containerStatuses?.[0], 'the pod has a status');
+
+function bootPlan(uids: readonly string[] = []) {
+  return { directory: path.join(rig.directory, 'checkpoint'), startingPods: uids, retriedPods: uids, lateFiles: [] };
+}
+
+function ownFiles(containerId: string) {
+  const directory = path.join(rig.directory, 'layers', containerId.replace(/.*\//, ''));
+  mkdirSync(directory, { recursive: true });
+  return directory;
+}
 
 async function finish(call: Promise<void>) {
   let isSettled = false;
@@ -37,6 +47,7 @@ async function crashWeb() {
 
 beforeEach(async () => {
   rig = new KubeletRig();
+  rig.runtime.upperDirectory = ownFiles;
   await rig.start();
   rig.run('web', { volumes: [{ name: 'cache', emptyDir: {} }] });
   await rig.until('it is ready', () => rig.isReady('web'));
@@ -69,7 +80,7 @@ test('a cleared pod keeps its sandbox and its emptyDir, and has new logs and the
   await clearWeb(1);
   await rig.advanceSeconds(2);
   expect(rig.runtime.named('web')).toEqual([]);
-  await finish(rollback().releaseStarts([]));
+  await finish(rollback().releaseStarts(bootPlan()));
   await rig.until('it is ready', () => rig.isReady('web'));
   expect(rig.runtime.sandboxConfigs).toHaveLength(1);
   expect(existsSync(trace)).toBe(true);
@@ -83,8 +94,9 @@ test('a pod that a failed checkpoint has shut down keeps its status, and starts 
   await rig.until('it is ready', () => rig.isReady('once'));
   const containerOfOnce = () => rig.pod('once')?.status?.containerStatuses?.[0]?.containerID;
   const former = containerOfOnce();
+  writeFileSync(path.join(ownFiles(String(former)), 'seed'), '');
   await finish(rollback().holdStarts());
-  await finish(rollback().shutDownPods([String(rig.pod('once')?.metadata.uid)]));
+  await finish(rollback().shutDownPods([String(rig.pod('once')?.metadata.uid)], bootPlan().directory));
   await rig.advanceSeconds(5);
   expect(rig.runtime.running).toHaveLength(1);
   expect(rig.events.filter((event) => event.startsWith('Killing'))).toHaveLength(1);
@@ -92,6 +104,30 @@ test('a pod that a failed checkpoint has shut down keeps its status, and starts 
   await finish(rollback().end());
   await rig.until('it runs again', () => rig.isReady('once') && containerOfOnce() !== former);
   expect(rig.runtime.running).toHaveLength(2);
+  expect(readdirSync(ownFiles(String(containerOfOnce())))).toEqual(['seed']);
+});
+
+test('a pod whose files cannot be saved keeps running', async () => {
+  rig.runtime.upperDirectory = undefined;
+  await finish(rollback().holdStarts());
+  await expect(finish(rollback().shutDownPods([uid], bootPlan().directory))).rejects.toThrow('of pod default/web');
+  expect(rig.runtime.running).toHaveLength(1);
+});
+
+test('the pods of a rollback start without a pull, and pull at their next restart', async () => {
+  rig.run('latest', { containers: [{ name: 'latest', image: 'app', imagePullPolicy: 'Always' }] });
+  await rig.until('it is ready', () => rig.isReady('latest'));
+  const latestUid = String(rig.pod('latest')?.metadata.uid);
+  rig.runtime.takeCalls();
+  await finish(rollback().holdStarts());
+  await finish(rollback().clearPods([latestUid]));
+  await finish(rollback().releaseStarts(bootPlan([latestUid])));
+  await rig.until('it runs again', () => rig.runtime.running.length === 2);
+  expect(rig.runtime.takeCalls()).not.toHaveProperty('pullImage');
+  await finish(rollback().finishBoots());
+  await finish(rollback().end());
+  rig.runtime.exit('latest', 1);
+  await rig.until('it pulls', () => 'pullImage' in rig.runtime.takeCalls());
 });
 
 test('a cleared pod whose sandbox has died gets another', async () => {
@@ -105,7 +141,7 @@ test('a cleared pod whose sandbox has died gets another', async () => {
 
 test('exits leave no trace until the rollback ends', async () => {
   await clearWeb();
-  await finish(rollback().releaseStarts([uid]));
+  await finish(rollback().releaseStarts(bootPlan([uid])));
   await rig.until('it is ready', () => rig.isReady('web'));
   for (let count = 0; count < 3; count++) await crashWeb();
   expect(await rollback().isRetrying()).toBe(true);
@@ -137,7 +173,7 @@ test('the disk pressure of a test does not keep pods from returning', async () =
   rig.free.diskBytes = diskBytes;
   rig.run('returning');
   noteRollback();
-  await finish(rollback().releaseStarts([]));
+  await finish(rollback().releaseStarts(bootPlan()));
   await rig.advanceSeconds(3);
   expect(rig.isReady('returning')).toBe(true);
 });

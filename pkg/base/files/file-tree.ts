@@ -206,3 +206,10 @@ export async function measureTree(root: string | Buffer): Promise<{ readonly byt
   });
   return sum;
 }
+
+/** Removes everything in a directory, if that exists. */
+export async function removeEntries(directory: string): Promise<void> {
+  for (const name of (await readdir(directory, 'buffer').catch(ignoreErrno('ENOENT'))) ?? []) {
+    await removeTree(Buffer.concat([Buffer.from(`${directory}/`), name]));
+  }
+}

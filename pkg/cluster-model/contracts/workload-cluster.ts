@@ -34,7 +34,7 @@ export interface BuildImageOptions {
 
 /**
  * A test cluster with real pods, from `startCluster()` or `CoxswainContainer`. A snapshot is a clean shutdown of your
- * pods, and `restore` and `reset` start them from the saved objects, volumes and images. Both resolve when what was
+ * pods, and `restore` and `reset` start them from the saved objects, files and images. Both resolve when what was
  * ready is ready again. `reset` keeps the images that you have loaded under new names.
  */
 export interface WorkloadCluster extends ClusterHandle<ClusterState> {

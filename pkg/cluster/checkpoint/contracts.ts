@@ -1,15 +1,12 @@
 /** The calls from the command that takes a checkpoint or rolls back, to the agents on the nodes. All values are JSON. */
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
-import type { KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
+import { type FileSetId, keepRunningLabel, type KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { CheckpointImages, ImagesByNode } from '../../images/retention/checkpoint-images.ts';
 
 /** The checkpoint that the commands use unless the user names another. */
 export const defaultCheckpoint = 'default';
-
-/** Exempts a pod, the pods of a namespace, or a volume from checkpoints and rollbacks. */
-export const keepRunningLabel = 'coxswain.io/keep-running';
 
 /** TCP ports by the UID of their pod. */
 export type PodPorts = Readonly<Record<string, readonly number[]>>;
@@ -17,6 +14,8 @@ export type PodPorts = Readonly<Record<string, readonly number[]>>;
 export interface CheckpointSummary {
   /** False treats every pod as if it had the label. */
   readonly restartPods: boolean;
+  /** Formats 1 and 2 have no record of emptyDir volumes or sandboxes, so a rollback leaves both as they are. */
+  readonly hasEmptyDirs: boolean;
   readonly takenAtMs: number;
   /** Names the copies of the volumes on each node, and the images. */
   readonly volumesId: string;
@@ -26,7 +25,7 @@ export interface CheckpointSummary {
   readonly servedPorts: PodPorts;
 }
 
-/** A directory that a PersistentVolume names, or that one of the user's pods writes to as a hostPath volume. */
+/** A path that a PersistentVolume names, or that a pod can write to as a hostPath volume. */
 export interface VolumeDirectory {
   /** Undefined if it can be on any node. */
   readonly nodes?: readonly string[] | undefined;
@@ -35,10 +34,21 @@ export interface VolumeDirectory {
   readonly provisionedAtMs?: number | undefined;
   /** The UIDs of the pods that mount it. */
   readonly pods: readonly string[];
-  /** Whether it has the label, so that nothing may change it. */
+  /** Whether it has the label, or only pods that keep running write to it, so that nothing may change it. */
   readonly isExcluded?: boolean;
-  /** The name of the PersistentVolume, if a checkpoint without this directory must fail. */
-  readonly requiredBy?: string | undefined;
+  /** Set if a checkpoint without this path must fail. */
+  readonly requiredBy?: VolumeOwner | undefined;
+}
+
+export type VolumeOwner =
+  | { readonly kind: 'PersistentVolume'; readonly name: string }
+  | { readonly kind: 'Pod'; readonly namespace: string; readonly name: string };
+
+export interface VolumeUse {
+  /** Those of the cluster and those of the checkpoint. */
+  readonly volumes: readonly VolumeDirectory[];
+  /** The paths that pods which keep running have mounted. */
+  readonly keptMounts: readonly string[];
 }
 
 /** What a checkpoint has to do. Pods are named by their UIDs. */
@@ -61,7 +71,7 @@ export interface NodeInspection {
   readonly unchangedSandboxes: readonly string[];
   /** Whether the kubelet holds the starts. Upstream's cannot. */
   readonly isHeld: boolean;
-  /** The directories that differ from the checkpoint, including new and missing ones. */
+  /** The volumes of pods that keep running which differ from the checkpoint, including new and missing ones. */
   readonly changedVolumes: readonly string[];
 }
 
@@ -103,9 +113,15 @@ export interface NodeDelays {
 }
 
 /** The work on one node. The calls to a kubelet that takes no part in rollbacks do nothing. */
-export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying' | 'holdStarts'> {
+export interface NodeCalls extends Pick<KubeletCalls, 'clearPods' | 'listPendingBoots' | 'finishBoots'> {
   /** Resolves with false if the kubelet takes no part. */
   holdStarts(): Promise<boolean>;
+  /** Saves the containers' own files and the memory volumes. */
+  shutDownPods(volumesId: string, uids: readonly string[]): Promise<void>;
+  releaseStarts(volumesId: string, start: StartSummary, lateFiles: readonly FileSetId[]): Promise<void>;
+  /** Returns undefined if no rollback has found out yet which files the node's pods get only after their start. */
+  readLateFiles(volumesId: string): Promise<readonly FileSetId[] | undefined>;
+  writeLateFiles(volumesId: string, lateFiles: readonly FileSetId[]): Promise<void>;
   /** Ends the session, and resumes whatever it has paused or held. An agent calls it when its connection closes. */
   end(): Promise<void>;
   /** Resolves with false if the node runs no kube-controller-manager. */
@@ -121,25 +137,31 @@ export interface NodeCalls extends Omit<KubeletCalls, 'isRetrying' | 'holdStarts
   checkSandboxes(): Promise<void>;
   /** Returns those of the node's volumes that pods can change, and that a rollback must not. */
   findForeignVolumes(volumes: readonly VolumeDirectory[]): Promise<readonly VolumeDirectory[]>;
-  /** Copies the volumes and the logs of finished pods, and protects the images from the kubelet. */
+  /** From now on, the node notes the paths that pods write to. */
+  prepareCopy(volumes: readonly VolumeDirectory[]): Promise<void>;
+  /** Copies the volumes, the node's other data and the logs of finished pods, and protects the images from the kubelet. */
   copyVolumes(volumesId: string, plan: CheckpointPlan, imageIds: readonly string[]): Promise<void>;
   syncVolumes(volumesId: string): Promise<void>;
+  /** Keeps the files with which the pods of a failed checkpoint start again. */
+  discardCopies(volumesId: string): Promise<void>;
   removeCopiesExcept(volumesIds: readonly string[]): Promise<void>;
-  /** Changes nothing. Rejects if the node lacks its part of the checkpoint. */
-  inspect(summary: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection>;
+  /** Changes nothing. Rejects if the node cannot return to the checkpoint. */
+  inspect(summary: CheckpointSummary, use: VolumeUse): Promise<NodeInspection>;
   killPods(uids: readonly string[]): Promise<void>;
   /** Resolves when the kubelet has removed these pods. It kills any container that they start meanwhile. */
   waitForRemoval(uids: readonly string[]): Promise<void>;
   /** No process may be using these directories. */
   restoreVolumes(volumesId: string, directories: readonly string[]): Promise<void>;
+  /** Restores the volumes that `inspect` has found, and that no pod which keeps running uses. */
+  restoreIdleVolumes(volumesId: string): Promise<void>;
   /** Restores the emptyDir volumes and the logs of pods that exist, and that the kubelet is about to start. */
-  restorePodFiles(volumesId: string, uids: readonly string[]): Promise<void>;
+  restorePodFiles(summary: CheckpointSummary, uids: readonly string[]): Promise<void>;
   findDelays(expected: NodeExpectations): Promise<NodeDelays>;
 }
 
 /** The work on the API objects, which the first node does. */
 export interface ObjectCalls {
-  /** Rejects if the data of a PersistentVolume is not in a directory of a node. */
+  /** Rejects if the data of a volume is not on a node. */
   planCheckpoint(restartPods: boolean): Promise<CheckpointPlan>;
   /** Reads the objects that `commit` will store. */
   capture(): Promise<void>;
@@ -149,8 +171,7 @@ export interface ObjectCalls {
   listVolumesIds(): Promise<readonly string[]>;
   /** Selects the checkpoint for the remaining calls. Rejects if the cluster cannot return to it. */
   select(name: string, nodes: readonly string[]): Promise<CheckpointSummary>;
-  /** Returns the volumes of the cluster and of the checkpoint. */
-  listVolumes(): Promise<readonly VolumeDirectory[]>;
+  listVolumes(): Promise<VolumeUse>;
   plan(inspections: readonly NodeInspection[]): Promise<PlanSummary>;
   /** Writes the changes of the last plan, but leaves out the pods that have to start. */
   applyPlan(): Promise<void>;
@@ -159,6 +180,7 @@ export interface ObjectCalls {
   /** Names what was ready in the checkpoint and is not ready now, such as "pod default/web". */
   listNotReady(): Promise<readonly string[]>;
   nodeExpectations(): Promise<NodeExpectations>;
+  /** Names pods of the checkpoint, in the same order. */
   describePods(uids: readonly string[]): Promise<readonly string[]>;
 }
 
@@ -197,10 +219,19 @@ export function cannotRestartPods(node: string): ClusterError {
 }
 
 /** `reason` completes the sentence "..., because". */
-export function cannotSaveVolume(name: string, reason: string): ClusterError {
+export function cannotSaveVolume(owner: VolumeOwner, reason: string): ClusterError {
+  const label = `${keepRunningLabel}=true`;
+  if (owner.kind === 'PersistentVolume') {
+    return new ClusterError(
+      'command-failed',
+      `cannot take a checkpoint of the PersistentVolume ${owner.name}, because ${reason}`,
+      advice`to let its data carry over from test to test, run ${coxswain('kubectl', 'label', 'pv', owner.name, label)}`,
+    );
+  }
+  const command = coxswain('kubectl', 'label', 'pod', `--namespace=${owner.namespace}`, owner.name, label);
   return new ClusterError(
     'command-failed',
-    `cannot take a checkpoint of the PersistentVolume ${name}, because ${reason}`,
-    advice`to let its data carry over from test to test, run ${coxswain('kubectl', 'label', 'pv', name, `${keepRunningLabel}=true`)}`,
+    `cannot take a checkpoint of the pod ${owner.namespace}/${owner.name}, because ${reason}`,
+    advice`mount the volume read-only; or, to let the pod and its files carry over from test to test, run ${command}`,
   );
 }

@@ -76,7 +76,14 @@ function recordingNode(): NodeCalls {
     recordSandboxes: async (uids) => void unchangedSandboxes.push(...uids),
     checkSandboxes: jest.fn(),
     findForeignVolumes: async () => [],
-    shutDownPods: async (uids) => note('shut down', uids),
+    shutDownPods: async (_, uids) => note('shut down', uids),
+    prepareCopy: jest.fn(),
+    discardCopies: async () => note('discard'),
+    restoreIdleVolumes: jest.fn(),
+    readLateFiles: async () => [],
+    writeLateFiles: jest.fn(),
+    listPendingBoots: async () => [],
+    finishBoots: jest.fn(),
     restorePodFiles: jest.fn(),
     listeningPorts: async () => ({ web: [80, 9999] }),
     async holdStarts() {
@@ -84,7 +91,7 @@ function recordingNode(): NodeCalls {
       return true;
     },
     clearPods: async (uids) => note('clear', uids),
-    releaseStarts: async (uids) => note(['release', ...uids].join(' ')),
+    releaseStarts: async (_, { awaitedPods }) => note(['release', ...awaitedPods].join(' ')),
     end: async () => note('end'),
     copyVolumes: async (_, { volumes: [first] }) => note(`copy ${first?.path} on ${first?.nodes}`),
     syncVolumes: async () => note('sync'),
@@ -196,7 +203,7 @@ describe('a checkpoint that keeps pods running', () => {
     const ids = await checkpoints.listVolumesIds();
     node.copyVolumes = () => Promise.reject(new Error('the disk is full'));
     await expect(take()).rejects.toThrow('the disk is full');
-    expect(calls).toEqual(['pause web', 'keep 1 copies', 'resume pods', 'keep 1 copies', 'end']);
+    expect(calls).toEqual(['pause web', 'discard', 'resume pods', 'end']);
     expect(await checkpoints.listVolumesIds()).toEqual(ids);
   });
 
@@ -255,7 +262,10 @@ describe('objects', () => {
     set('serviceaccounts', 'kube-system/job-controller');
     set('serviceaccounts', 'kube-system/new');
     set('masterleases', '10.0.0.9');
-    set('pods', 'kube-system/etcd', { metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } }, spec: {} });
+    set('pods', 'kube-system/etcd', {
+      metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } },
+      spec: { containers: [] },
+    });
     await runRollback();
     expect(writes()).toEqual([
       'delete events/shop/new',
@@ -427,7 +437,7 @@ describe('a checkpoint that restarts pods', () => {
     await takeAndRestart();
     expect(calls.slice(0, 4)).toEqual(['stop controllers', 'hold', 'shut down web', `copy ${volumePath} on node`]);
     expect(calls).toContain('clear web');
-    expect(node.restorePodFiles).toHaveBeenCalledWith(expect.any(String), ['web']);
+    expect(node.restorePodFiles).toHaveBeenCalledWith(expect.objectContaining({ hasEmptyDirs: true }), ['web']);
     expect(images.restore).toHaveBeenCalledWith(images.save.mock.lastCall[0], { node: [] }, { keepsNewImages: false });
   });
 
@@ -512,6 +522,39 @@ describe('a checkpoint that restarts pods', () => {
     await restartingCheckpoint();
     await runRollback();
     expect(calls.includes('clear web')).toBe(restarts);
+  });
+
+  test('follows a label on the workload that controls the pod', async () => {
+    const ownedBy = (name: string) => [{ name, uid: name, controller: true }];
+    set('deployments', 'shop/front', keep('true'));
+    set('replicasets', 'shop/front-1', { metadata: { ownerReferences: ownedBy('front') } });
+    setWeb({ metadata: { ownerReferences: ownedBy('front-1') } });
+    await restartingCheckpoint();
+    expect(await runRollback()).toBe('done');
+    expect(calls).not.toContain('kill web');
+  });
+
+  test('keeps the volume that a Pending claim with the label has got, and its files', async () => {
+    const claim = { ...keep('true'), spec: {}, status: { phase: 'Pending' } };
+    set('persistentvolumeclaims', 'shop/results', claim);
+    await restartingCheckpoint();
+    const claimRef = { namespace: 'shop', name: 'results', uid: 'results' };
+    set('persistentvolumes', 'pvc-2', { spec: { local: { path: '/results' }, claimRef } });
+    set('persistentvolumeclaims', 'shop/results', { spec: { volumeName: 'pvc-2' }, status: { phase: 'Bound' } });
+    const inspect = jest.spyOn(node, 'inspect');
+    await runRollback();
+    expect(await get('persistentvolumes/pvc-2')).toBeDefined();
+    expect(await get('persistentvolumeclaims/shop/results')).toMatchObject({
+      ...keep('true'),
+      spec: { volumeName: 'pvc-2' },
+    });
+    expect(inspect.mock.lastCall?.[1].volumes).toContainEqual({ path: '/results', pods: [], isExcluded: true });
+  });
+
+  test('names a pod that can write to an inline volume outside the nodes', async () => {
+    const containers = [{ name: 'main', volumeMounts: [{ name: 'files' }] }];
+    setWeb({ spec: { ...podSpec, containers, volumes: [{ name: 'files', nfs: { server: 'files', path: '/' } }] } });
+    await expect(take(true)).rejects.toThrow('the pod shop/web, because it can write to the volume files');
   });
 
   test("tells an add-on from a user's critical pod in kube-system", async () => {

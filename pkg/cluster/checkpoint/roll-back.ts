@@ -1,23 +1,17 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
-import { WorkloadsNotReadyError } from '../readiness/wait-for-pods.ts';
+import type { FileSetId } from '../../kubelet/contracts/rollback-calls.ts';
 import { cannotRollBack, type CheckpointSummary, type ClusterAgents, type StartSummary } from './contracts.ts';
+import { findLateFiles } from './find-late-files.ts';
 import { listImagesByNode, onAllNodes } from './on-all-nodes.ts';
+import { type Judge, type WaitOptions, waitUntilReady } from './wait-until-ready.ts';
 
 /** An operator that keeps writing, such as a heartbeat in a status, must not keep a rollback from ending. */
 const passesMax = 4;
 /** The time for requests that were under way, and for operators, to write after a pass. */
 const settleMs = 40;
-const pollMsMin = 15;
-const pollMsMax = 250;
-/** How long to wait for workloads without any progress. */
-const readyMs = 120_000;
-/** kube-proxy can be configured not to report its progress, and a changed ConfigMap need not change a pod's files. */
-const behindMs = 5_000;
 
-export interface RollbackOptions {
-  readonly clock: Clock;
-  readonly progress: (detail: string) => void;
+export interface RollbackOptions extends WaitOptions {
   /** Prints a line for the user. */
   readonly note: (text: string) => void;
   /** Keeps the images that were loaded under new names. The library's `reset` returns to a state that precedes them. */
@@ -27,8 +21,8 @@ export interface RollbackOptions {
 /** Removes all differences from the checkpoint that it finds. Returns false if there were none but Events. */
 async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clock: Clock): Promise<boolean> {
   const { objects } = agents;
-  const volumes = await objects.listVolumes();
-  const inspections = await onAllNodes(agents, (node) => node.inspect(checkpoint, volumes));
+  const volumeUse = await objects.listVolumes();
+  const inspections = await onAllNodes(agents, (node) => node.inspect(checkpoint, volumeUse));
   const { hasChanges, podsToKill, podsToClear } = await objects.plan(inspections);
   const endingPods = [...podsToKill, ...podsToClear];
   // The kubelet would run preStop hooks and wait for grace periods, so the processes end before it learns anything.
@@ -50,6 +44,7 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
 async function restoreState(
   agents: ClusterAgents,
   checkpoint: CheckpointSummary,
+  lateFiles: readonly FileSetId[],
   { clock, keepsNewImages = false }: RollbackOptions,
 ): Promise<StartSummary> {
   const stopped = await onAllNodes(agents, (node) => node.stopControllers());
@@ -64,59 +59,56 @@ async function restoreState(
     if (!(await runPass(agents, checkpoint, clock))) break;
   }
   const { volumesId } = checkpoint;
+  await onAllNodes(agents, (node) => node.restoreIdleVolumes(volumesId));
   await agents.images.restore(volumesId, await listImagesByNode(agents), { keepsNewImages });
   const summary = await agents.objects.startPods();
-  await onAllNodes(agents, (node) => node.restorePodFiles(volumesId, summary.startingPods));
-  await onAllNodes(agents, (node) => node.releaseStarts(summary.awaitedPods));
+  await onAllNodes(agents, (node) => node.restorePodFiles(checkpoint, summary.startingPods));
+  await onAllNodes(agents, (node) => node.releaseStarts(volumesId, summary, lateFiles));
   await onAllNodes(agents, (node) => node.startControllers());
   return summary;
 }
 
-interface Pending {
-  /** The rollback fails if these never become ready. */
-  readonly workloads: readonly string[];
-  readonly areNodesBehind: boolean;
+async function selectCheckpoint(agents: ClusterAgents, name: string): Promise<CheckpointSummary> {
+  await onAllNodes(agents, (node) => node.checkSandboxes());
+  return agents.objects.select(name, [...agents.nodes.keys()].sort());
 }
 
-async function findPending(agents: ClusterAgents): Promise<Pending> {
-  const workloads = await agents.objects.listNotReady();
-  if (workloads.length > 0) return { workloads, areNodesBehind: true };
-  const expected = await agents.objects.nodeExpectations();
-  const delays = await onAllNodes(agents, (node) => node.findDelays(expected));
-  const silentPods = await agents.objects.describePods(delays.flatMap((delay) => delay.silentPods));
-  return {
-    workloads: silentPods.map((pod) => `${pod} (not listening on the port of its Service)`),
-    areNodesBehind: delays.some(({ isBehind }) => isBehind),
-  };
-}
-
-async function waitUntilReady(agents: ClusterAgents, { clock, progress }: RollbackOptions): Promise<void> {
-  let fewestPending = Infinity;
-  let progressAtMs = clock.monotonicMs();
-  for (;;) {
-    const { workloads, areNodesBehind } = await findPending(agents);
-    if (workloads.length < fewestPending) {
-      fewestPending = workloads.length;
-      progressAtMs = clock.monotonicMs();
-    }
-    const waitedMs = clock.monotonicMs() - progressAtMs;
-    if (workloads.length === 0 && (!areNodesBehind || waitedMs > behindMs)) return;
-    if (waitedMs > readyMs) throw new WorkloadsNotReadyError(workloads);
-    progress(`waiting for ${workloads[0] ?? 'kube-proxy and the kubelet'}`);
-    await sleep(clock, Math.min(pollMsMin + waitedMs / 20, pollMsMax));
-  }
+async function noteLateFiles(
+  agents: ClusterAgents,
+  lateFiles: readonly FileSetId[],
+  { note }: RollbackOptions,
+): Promise<void> {
+  if (lateFiles.length === 0) return;
+  const pods = await agents.objects.describePods([...new Set(lateFiles.map((id) => id.replace(/\/.*/, '')))]);
+  note(`These start only with fresh files, so they get their saved files after each start: ${pods.join(', ')}`);
 }
 
 /** Returns a running cluster to a checkpoint. It keeps no record of its own progress, so it can always be repeated. */
 export async function rollBack(agents: ClusterAgents, name: string, options: RollbackOptions): Promise<void> {
-  await onAllNodes(agents, (node) => node.checkSandboxes());
-  const checkpoint = await agents.objects.select(name, [...agents.nodes.keys()].sort());
-  options.progress('restoring objects and volumes');
+  let checkpoint = await selectCheckpoint(agents, name);
+  const { volumesId } = checkpoint;
+  let start: StartSummary | undefined;
+  const boot = async (lateFiles: readonly FileSetId[], judge?: Judge): Promise<readonly FileSetId[]> => {
+    const isFirst = start === undefined;
+    if (!isFirst) checkpoint = await selectCheckpoint(agents, name);
+    options.progress(isFirst ? 'restoring objects and volumes' : 'finding the containers that need fresh files');
+    start = await restoreState(agents, checkpoint, lateFiles, options);
+    if (isFirst && start.keptPods.length > 0) {
+      options.note(`These pods keep running, with their memory: ${start.keptPods.join(', ')}`);
+    }
+    return waitUntilReady(agents, options, judge);
+  };
   try {
-    const { keptPods, reusablePods } = await restoreState(agents, checkpoint, options);
-    if (keptPods.length > 0) options.note(`These pods keep running, with their memory: ${keptPods.join(', ')}`);
-    await waitUntilReady(agents, options);
-    await onAllNodes(agents, (node) => node.recordSandboxes(reusablePods));
+    const recorded = await onAllNodes(agents, (node) => node.readLateFiles(volumesId));
+    if (recorded.every((lateFiles) => lateFiles !== undefined)) {
+      await boot(recorded.flat());
+    } else {
+      const lateFiles = await findLateFiles(boot, options.clock);
+      await onAllNodes(agents, (node) => node.writeLateFiles(volumesId, lateFiles));
+      await noteLateFiles(agents, lateFiles, options);
+    }
+    await onAllNodes(agents, (node) => node.finishBoots());
+    await onAllNodes(agents, (node) => node.recordSandboxes(start?.reusablePods ?? []));
   } finally {
     await onAllNodes(agents, (node) => node.end());
   }

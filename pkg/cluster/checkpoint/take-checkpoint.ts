@@ -23,7 +23,7 @@ async function requireOwnVolumes(agents: ClusterAgents, { volumes }: CheckpointP
 }
 
 /** The pods stay down until the session ends, and their objects keep the status that they had before. */
-async function shutDownPods(agents: ClusterAgents, restartPods: boolean): Promise<CheckpointPlan> {
+async function shutDownPods(agents: ClusterAgents, volumesId: string, restartPods: boolean): Promise<CheckpointPlan> {
   await onAllNodes(agents, (node) => node.stopControllers());
   await onAllNodes(agents, async (node, name) => {
     if (!(await node.holdStarts())) throw cannotRestartPods(name);
@@ -32,7 +32,7 @@ async function shutDownPods(agents: ClusterAgents, restartPods: boolean): Promis
   const plan = await agents.objects.planCheckpoint(restartPods);
   await onAllNodes(agents, (node) => node.recordSandboxes(plan.podsToShutDown.flat()));
   for (const uids of plan.podsToShutDown) {
-    await onAllNodes(agents, (node) => node.shutDownPods(uids));
+    await onAllNodes(agents, (node) => node.shutDownPods(volumesId, uids));
   }
   return plan;
 }
@@ -43,13 +43,14 @@ async function captureState(agents: ClusterAgents, volumesId: string, plan: Chec
     const images = await listImagesByNode(agents);
     await agents.images.save(volumesId, images);
     await onAllNodes(agents, (node) => node.pausePods(plan.podsToPause));
+    await onAllNodes(agents, (node) => node.prepareCopy(plan.volumes));
     await agents.objects.capture();
     await onAllNodes(agents, (node, name) =>
       node.copyVolumes(volumesId, plan, images[name]?.map(({ id }) => id) ?? []),
     );
   } catch (err) {
     // The partial copy may have filled the disk, to which the pods are about to write again.
-    await removeUnusedCopies(agents);
+    await onAllNodes(agents, (node) => node.discardCopies(volumesId));
     throw err;
   } finally {
     await onAllNodes(agents, (node) => node.resumePods());
@@ -62,30 +63,33 @@ async function saveCheckpoint(agents: ClusterAgents, name: string, options: Chec
   let plan = await agents.objects.planCheckpoint(restartPods);
   await requireOwnVolumes(agents, plan);
   const portsByNode = await onAllNodes(agents, (node) => node.listeningPorts());
+  const volumesId = randomUUID();
   const shutsDown = plan.podsToShutDown.length > 0;
   if (shutsDown) {
     progress('shutting down pods');
-    plan = await shutDownPods(agents, restartPods);
+    plan = await shutDownPods(agents, volumesId, restartPods);
   }
   progress('copying objects and volumes');
-  const volumesId = randomUUID();
   try {
     await captureState(agents, volumesId, plan);
     await onAllNodes(agents, (node) => node.syncVolumes(volumesId));
     await agents.objects.commit(name, {
       restartPods,
+      hasEmptyDirs: true,
       volumesId,
       nodes: [...agents.nodes.keys()].sort(),
       servedPorts: Object.fromEntries(portsByNode.flatMap((ports) => Object.entries(ports))),
     });
-  } finally {
-    await removeUnusedCopies(agents);
+  } catch (err) {
+    await agents.images.removeExcept(await agents.objects.listVolumesIds());
+    throw err;
   }
+  await removeUnusedCopies(agents);
   return shutsDown;
 }
 
 /**
- * Takes a checkpoint. If that fails or is interrupted, the pods start again with their volumes, and an earlier
+ * Takes a checkpoint. If that fails or is interrupted, the pods start again with their files, and an earlier
  * checkpoint with the same name stays whole.
  */
 export async function takeCheckpoint(agents: ClusterAgents, name: string, options: CheckpointOptions): Promise<void> {

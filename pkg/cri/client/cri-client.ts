@@ -20,6 +20,7 @@ import type {
 import type { Clock } from '../../base/clock.ts';
 import { Counter, Histogram, exponentialBounds, published } from '../../base/metrics/instruments.ts';
 import { workListener } from '../../base/tracing/work-listener.ts';
+import { type ContainerStorage, readContainerStorage } from './container-storage.ts';
 import { CriChannel, type CallOptions } from './cri-channel.ts';
 import { CriError, ignoreCriCodes, isCriError } from './cri-error.ts';
 import { ListCache } from './list-cache.ts';
@@ -324,6 +325,11 @@ export class CriClient {
       verbose: true,
     });
     return status?.state === 'CONTAINER_RUNNING' ? readPid(info?.['info']) : undefined;
+  }
+  async containerStorage(id: string): Promise<ContainerStorage> {
+    const request = { container_id: id, verbose: true };
+    const { info } = await this.#query<ContainerStatusResponse>('ContainerStatus', request);
+    return readContainerStorage(info?.['info'], id);
   }
   async updateContainerResources(id: string, linux: LinuxResources): Promise<void> {
     await this.#change('UpdateContainerResources', { container_id: id, linux });

@@ -45,7 +45,7 @@ export interface LayerMount {
   readonly options: readonly string[];
 }
 
-/** Read-only views of unpacked images, from containerd on the socket that also serves CRI. Rejects with CriError. */
+/** Views of unpacked images and of containers' files, from containerd on the socket that also serves CRI. Rejects with CriError. */
 export class SnapshotClient {
   readonly #channel: CriChannel;
   constructor(endpoint: string, clock: Clock) {
@@ -66,6 +66,12 @@ export class SnapshotClient {
   async view(snapshotter: string, key: string, chainId: string): Promise<readonly LayerMount[]> {
     const found = await this.#mounts('Mounts', { snapshotter, key }).catch(ignoreCriCodes('notFound'));
     return found ?? this.#mounts('View', { snapshotter, key, parent: chainId, labels: { [keptLabel]: 'volume' } });
+  }
+
+  /** Returns the directory that has a container's own files, or undefined if its snapshot is not an overlay. */
+  async upperDirectory(snapshotter: string, key: string): Promise<string | undefined> {
+    const [mount] = await this.#mounts('Mounts', { snapshotter, key });
+    return mount?.options.find((option) => option.startsWith('upperdir='))?.slice('upperdir='.length);
   }
 
   /** Removes the view. Succeeds if it does not exist or the runtime is not containerd. */

@@ -131,8 +131,8 @@ export function runtimeCalls(runtime: Runtime) {
       containers: await containers.list(request),
     }),
     ContainerStatus: async (request: ContainerStatusRequest): Promise<ContainerStatusResponse> => {
-      const { status, pid } = await containers.status(request.container_id ?? '');
-      return { status, ...(request.verbose === true ? { info: { info: JSON.stringify({ pid }) } } : {}) };
+      const { status, ...details } = await containers.status(request.container_id ?? '');
+      return { status, ...(request.verbose === true ? { info: { info: JSON.stringify(details) } } : {}) };
     },
     UpdateContainerResources: async (request: UpdateContainerResourcesRequest) => {
       await containers.update(request);

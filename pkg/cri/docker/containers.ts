@@ -10,6 +10,7 @@ import type {
   ListContainersRequest,
   UpdateContainerResourcesRequest,
 } from '../../generated/grpc/cri.ts';
+import type { ContainerStorage } from '../client/container-storage.ts';
 import { createContainer } from './create-container.ts';
 import { containerOptions } from './create-options.ts';
 import { bindMount, mountStatus, resourceConfig, type DockerMount } from './host-config.ts';
@@ -198,7 +199,7 @@ export class Containers {
   }
 
   /** An exited container is reported only once its log is complete, which may hold its termination message. */
-  async status(id: string): Promise<{ readonly status: ContainerStatus; readonly pid: number }> {
+  async status(id: string): Promise<{ readonly status: ContainerStatus; readonly pid: number } & ContainerStorage> {
     const { docker, images, logs } = this.#deps;
     const { record, ...row } = await this.get(id);
     const found = await docker
@@ -232,7 +233,13 @@ export class Containers {
       resources: { linux: limits(found.HostConfig, this.#deps.environment) },
       stop_signal: (found.Config as { readonly StopSignal?: string }).StopSignal as ContainerStatus['stop_signal'],
     };
-    return { status, pid: engine.Pid };
+    const volumes = (found.Mounts ?? []).filter(({ Type }) => Type === 'volume');
+    return {
+      status,
+      pid: engine.Pid,
+      upperDirectory: (found.GraphDriver?.Data as { readonly UpperDir?: string } | null | undefined)?.UpperDir,
+      imageVolumes: Object.fromEntries(volumes.map(({ Destination, Source }) => [Destination, Source])),
+    };
   }
 
   async update({ container_id: id = '', linux }: UpdateContainerResourcesRequest): Promise<void> {

@@ -5,7 +5,7 @@ import { ignoreErrno } from '../../base/errors.ts';
 import { entriesIn } from './directory-entries.ts';
 
 /** A checkpoint's directory is two levels below this one. */
-const checkpointsRoot = '/var/lib/coxswain-checkpoints';
+export const checkpointsRoot = '/var/lib/coxswain-checkpoints';
 /** It has one ID on each line. */
 export const imageIdsFile = 'image-ids';
 

@@ -78,6 +78,12 @@ interface Pulling {
   pods: number;
 }
 
+/** The pods of a rollback use the images that the node has, so that it needs no registry. */
+export interface BootImages {
+  /** Returns undefined if the pull policy applies. A container that was running at the checkpoint has an `id`. */
+  bootImage(pod: Pod, container: string): { readonly id: string | undefined } | undefined;
+}
+
 export interface ImagePullerOptions {
   readonly parallelMax: number;
 }
@@ -99,6 +105,7 @@ export class ImagePuller {
   readonly #onPulled: () => void;
   readonly #progress: PullClient['progress'];
   readonly #records: PullRecords | undefined;
+  readonly #boots: BootImages | undefined;
   readonly #nodeCredentials: CredentialLookup;
   readonly #hostImages: Pick<HostImages, 'builtIn' | 'pullAdvice' | 'isPresent'> | undefined;
   constructor(
@@ -111,6 +118,7 @@ export class ImagePuller {
       readonly onPulled?: () => void;
       /** Without records, every pod may use any image on the node. */
       readonly records?: PullRecords;
+      readonly boots?: BootImages;
       /** The node's own credentials, and those that its providers return for the pod. */
       readonly nodeCredentials?: CredentialLookup | undefined;
       readonly hostImages?: Pick<HostImages, 'builtIn' | 'pullAdvice' | 'isPresent'> | undefined;
@@ -124,6 +132,7 @@ export class ImagePuller {
     this.#parallelMax = options.parallelMax;
     this.#onPulled = deps.onPulled ?? (() => undefined);
     this.#records = deps.records;
+    this.#boots = deps.boots;
     this.#hostImages = deps.hostImages;
     this.#nodeCredentials = deps.nodeCredentials ?? (() => Promise.resolve([]));
     this.#progress = (name) => deps.pulls?.progress(name) ?? Promise.resolve(undefined);
@@ -147,7 +156,9 @@ export class ImagePuller {
       fail('InspectFailed', message);
       throw new ImageError('InvalidImageName', message);
     }
-    const present = await this.#inspect(pod, container, full);
+    const boot = this.#boots?.bootImage(pod, container.name);
+    const former = boot?.id === undefined ? undefined : await this.#inspect(pod, container, boot.id);
+    const present = former ?? (await this.#inspect(pod, container, full));
     const policy = container.imagePullPolicy ?? (full.endsWith(':latest') ? 'Always' : 'IfNotPresent');
     let lookup: ReturnType<CredentialLookup> | undefined;
     const nodeCredentials = (): ReturnType<CredentialLookup> => (lookup ??= this.#nodeCredentials(full, pod));
@@ -155,7 +166,8 @@ export class ImagePuller {
       this.#records === undefined || this.#records.mayUse(image, id, credentials, nodeCredentials);
     // Unless the cluster is offline, a built-in image counts as absent.
     const builtIn = present && (await this.#hostImages?.builtIn(full, present.id));
-    if (present !== undefined && policy !== 'Always' && builtIn?.offline !== false && (await mayUse(present))) {
+    const isCurrent = (policy !== 'Always' || boot !== undefined) && builtIn?.offline !== false;
+    if (present !== undefined && (former !== undefined || (isCurrent && (await mayUse(present))))) {
       this.#events.container(
         pod,
         container.name,

@@ -114,6 +114,7 @@ interface Watched extends ContainerProbe {
 export class Prober implements ProbeVerdicts {
   readonly #runProbe: RunProbe;
   readonly #listensOn: ListensOn;
+  readonly #formerPorts: (uid: string) => readonly number[];
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #events: PodEvents;
@@ -128,6 +129,7 @@ export class Prober implements ProbeVerdicts {
   constructor(deps: {
     readonly runProbe: RunProbe;
     readonly listensOn: ListensOn;
+    readonly formerPorts?: (uid: string) => readonly number[];
     readonly clock: Clock;
     readonly random: Random;
     readonly events: PodEvents;
@@ -137,6 +139,7 @@ export class Prober implements ProbeVerdicts {
   }) {
     this.#runProbe = deps.runProbe;
     this.#listensOn = deps.listensOn;
+    this.#formerPorts = deps.formerPorts ?? (() => []);
     this.#clock = deps.clock;
     this.#random = deps.random;
     this.#events = deps.events;
@@ -270,8 +273,8 @@ export class Prober implements ProbeVerdicts {
     else this.#scheduleFirst(watched);
   }
 
-  #allowsAdditional({ kind, probe, container }: ContainerProbe): boolean {
-    if (portsBeforeEarlySuccess(probe, container) === undefined) return false;
+  #allowsAdditional({ uid, kind, probe, container }: ContainerProbe): boolean {
+    if (portsBeforeEarlySuccess(probe, container, this.#formerPorts(uid)) === undefined) return false;
     if (kind === 'startup') return this.#fastTimers;
     return kind === 'readiness' && (probe.successThreshold ?? 1) === 1;
   }
@@ -399,7 +402,7 @@ export class Prober implements ProbeVerdicts {
   }
 
   async #attemptEarly(watched: Watched): Promise<ProbeResult> {
-    const ports = portsBeforeEarlySuccess(watched.probe, watched.container);
+    const ports = portsBeforeEarlySuccess(watched.probe, watched.container, this.#formerPorts(watched.uid));
     if (ports === undefined) return notServing;
     const result = await this.#runProbe(watched.probe, watched);
     if (!isSuccess(result) || ports.length === 0) return result;

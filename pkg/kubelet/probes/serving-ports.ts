@@ -12,10 +12,15 @@ export interface ListenerDeps {
 /**
  * Returns the ports that must be open for an early success of the probe to count, apart from the one that it connects to
  * itself. Returns undefined if no early success can count, because nothing would show that the container serves.
+ * `formerPorts` are those on which the pod was listening at a checkpoint.
  */
-export function portsBeforeEarlySuccess(probe: Probe, { ports = [] }: Container): readonly number[] | undefined {
+export function portsBeforeEarlySuccess(
+  probe: Probe,
+  { ports = [] }: Container,
+  formerPorts: readonly number[],
+): readonly number[] | undefined {
   const tcpPorts = ports.filter(({ protocol = 'TCP' }) => protocol === 'TCP');
-  if (probe.exec !== undefined && tcpPorts.length === 0) return undefined;
+  if (probe.exec !== undefined && tcpPorts.length === 0) return formerPorts.length > 0 ? formerPorts : undefined;
   const probedPort = (probe.httpGet ?? probe.tcpSocket ?? probe.grpc)?.port;
   return tcpPorts
     .filter(({ name = '', containerPort }) => name !== probedPort && containerPort !== probedPort)

@@ -17,7 +17,12 @@ test.each([
   ['SIGUNKNOWN', {}, undefined],
   [undefined, {}, undefined],
 ])("the image's %s and the annotations %j select the signal %s", async (imageSignal, annotations, expected) => {
-  const cri = { containerPid: async () => 77, imageStopSignal: async () => imageSignal };
+  // The digest in the container's status names no image any more, because its tag has moved.
+  const cri = {
+    containerPid: async () => 77,
+    listContainers: async () => [{ ...container(annotations), imageRef: 'sha256:id' }],
+    imageStopSignal: async (image: string) => (image === 'sha256:id' ? imageSignal : undefined),
+  };
   const ignoresSignal = jest.fn(async (_pid: number, _signal: number) => true);
   expect(await ignoresStopSignal({ cri, ignoresSignal }, container(annotations))).toBe(expected !== undefined);
   expect(ignoresSignal.mock.calls[0]?.[1]).toBe(expected);

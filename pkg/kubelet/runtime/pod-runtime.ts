@@ -3,6 +3,7 @@ import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
+import type { PodBoots } from '../checkpoint/pod-boots.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -56,6 +57,7 @@ export interface PodRuntimeDeps extends CreateContainerDeps, DeadSandboxDeps {
       'removeContainer' | 'removePodSandbox' | 'runPodSandbox' | 'startContainer' | 'stopPodSandbox'
     >;
   readonly probes: ProbeVerdicts;
+  readonly boots: Pick<PodBoots, 'beforeCreate' | 'beforeStart'>;
   readonly logsDir: string;
   /** The directory where log collectors expect symlinks to the logs. */
   readonly logLinksDir: string;
@@ -373,13 +375,14 @@ export class PodRuntime {
     }: { readonly sandboxId: string; readonly config: SandboxConfig; readonly state: PodRuntimeState },
   ): Promise<void> {
     const { pod } = inputs;
-    const { events, cri, gate } = this.#deps;
+    const { events, cri, gate, boots } = this.#deps;
     const last = latestContainer(state, container.name);
     const restartCount = Math.max(
       inputs.restartCount(container.name),
       last === undefined ? await nextInstance(path.join(config.log_directory, container.name)) : last.restartCount + 1,
     );
     const type = containerTypeOf(pod, container.name);
+    await boots.beforeCreate(pod, sandboxId);
     const id = await createContainer(this.#deps, inputs, container, { sandboxId, config, state, restartCount }).catch(
       (err: unknown) => {
         startedContainerErrors.add([type, err instanceof StartError ? err.code : 'CreateContainerError']);
@@ -389,6 +392,8 @@ export class PodRuntime {
     const logFile = path.join(config.log_directory, containerLogPath(container.name, restartCount));
     try {
       if (pod.spec.hostUsers === false) await this.#deps.hostImages?.prepareForUserNamespace(id);
+      const sandbox = { id: sandboxId, ips: readySandbox(state)?.ips ?? [] };
+      await boots.beforeStart(pod, { name: container.name, id, sandbox });
       await gate.run(pod, async () => cri.startContainer(id));
       startedContainers.add([type]);
     } catch (err) {

@@ -20,6 +20,8 @@ export interface UserNamespacesDeps {
   readonly mappedIds?: number | undefined;
   /** The runtime's handlers; older runtimes report nothing. */
   readonly handlers: () => readonly RuntimeHandler[];
+  /** Returns the first ID that a pod had at a checkpoint. Its saved files belong to that range. */
+  readonly formerFirstId?: (uid: string) => number | undefined;
 }
 
 interface Mapping {
@@ -135,7 +137,7 @@ export class UserNamespaces {
   async #take(uid: string): Promise<number> {
     const { podsDir, idsPerPod, mappedIds = Infinity } = this.#deps;
     const taken = new Set(this.#firstIds.values());
-    let first = this.#ids.first;
+    let first = this.#deps.formerFirstId?.(uid) ?? this.#ids.first;
     while (taken.has(first)) first += idsPerPod;
     if (first >= this.#ids.first + this.#ids.count)
       throw new KubeletError('unsupported', 'could not find an empty slot to allocate a user namespace');

@@ -209,6 +209,7 @@ export class KubeletRig {
       cri: faultyRun === undefined ? this.runtime : faultyRuntime(this.runtime, faultyRun),
       snapshots: {
         view: async () => Promise.reject(new Error('there are no layers')),
+        upperDirectory: async () => undefined,
         remove: async () => Promise.resolve(),
         close: () => undefined,
       },

@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { aborted, untilAborted } from '../../base/signals.ts';
 import type { CallOptions } from '../../cri/client/cri-channel.ts';
+import type { ContainerStorage } from '../../cri/client/container-storage.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import type {
   Container,
@@ -48,6 +49,8 @@ export class MemoryRuntime implements ContainerRuntime {
   readonly exitCodes = new Map<string, number>();
   /** The process ids that the runtime reports, by container name or sandbox ID. */
   readonly pids = new Map<string, number>();
+  /** Returns the directory with a container's own files. Without it, the runtime reports none. */
+  upperDirectory: ((id: string) => string) | undefined;
   /** Names of containers that ignore a stop request until `exit` is called. */
   readonly busy = new Set<string>();
   /** Names of containers that exit with 0 when stopped. */
@@ -268,6 +271,9 @@ export class MemoryRuntime implements ContainerRuntime {
   }
   containerPid(id: string): Promise<number | undefined> {
     return this.#call('containerPid', () => this.pids.get(this.#find(this.#containers, id).name));
+  }
+  containerStorage(id: string): Promise<ContainerStorage> {
+    return this.#call('containerStorage', () => ({ upperDirectory: this.upperDirectory?.(id), imageVolumes: {} }));
   }
   listContainers(labels: Labels = {}): Promise<readonly Container[]> {
     return this.#call('listContainers', () => matching(this.#containers, labels));

@@ -20,6 +20,7 @@ import { ImageVolumes } from './image-volumes.ts';
 import { livePlugin, LiveVolumes, type LiveVolumesDeps } from './live-volumes.ts';
 import { mountStepError, type VolumeProblem } from './mount-step.ts';
 import { fitFileMountPoints } from './nested-mounts.ts';
+import { noteNodePath } from './note-node-path.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
 
@@ -194,7 +195,10 @@ export class PodVolumes implements Runnable {
     facts: NodeFacts,
     { ageMs, isAgain, signal }: SetUpAttempt,
   ): Promise<string> {
-    if (volume.hostPath !== undefined) return prepareHostPath(volume.hostPath, this.#deps.features);
+    if (volume.hostPath !== undefined) {
+      await noteNodePath(pod, volume.name, volume.hostPath.path);
+      return prepareHostPath(volume.hostPath, this.#deps.features);
+    }
     if (volume.emptyDir !== undefined) return this.#emptyDir(pod, volume, facts, isAgain);
     const plugin = livePlugin(volume);
     if (plugin !== undefined) {

@@ -64,7 +64,7 @@ export interface KubeletDeps extends ServiceDependencies {
   /** The capabilities that the node itself lacks, as it can in a container. */
   readonly missingCapabilities?: readonly string[] | undefined;
   readonly cri: ContainerRuntime;
-  readonly snapshots: Pick<SnapshotClient, 'view' | 'remove' | 'close'>;
+  readonly snapshots: Pick<SnapshotClient, 'view' | 'upperDirectory' | 'remove' | 'close'>;
   /** Without it, the runtime's state is listed every second. */
   readonly runtimeEvents?: Pick<EventClient, 'follow' | 'close'>;
   /** Without it, pull progress events are not recorded. */

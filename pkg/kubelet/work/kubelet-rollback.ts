@@ -1,8 +1,10 @@
 import { type Clock, sleep } from '../../base/clock.ts';
+import type { PodBoots } from '../checkpoint/pod-boots.ts';
 import { formatPod } from '../contracts/labels.ts';
-import type { KubeletCalls } from '../contracts/rollback-calls.ts';
+import type { BootPlan, KubeletCalls, PendingBoot } from '../contracts/rollback-calls.ts';
 import type { PressureWatch } from '../eviction/pressure-watch.ts';
 import type { NodeAgent } from '../node/node-agent.ts';
+import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { graceSecondsOf } from '../runtime/container-killer.ts';
 import type { ClaimDirectories } from '../volumes/claim-directories.ts';
 import type { ApiSession } from './api-session.ts';
@@ -22,6 +24,8 @@ export interface KubeletRollbackDeps {
   readonly pressures: Pick<PressureWatch, 'pressure' | 'look'>;
   readonly agent: Pick<NodeAgent, 'reportSoon'>;
   readonly records: PodRecords;
+  readonly cache: Pick<RuntimeCache, 'refresh'>;
+  readonly boots: PodBoots;
   readonly startRetries: StartRetries;
   readonly claimDirectories: Pick<ClaimDirectories, 'settled'>;
 }
@@ -46,8 +50,11 @@ export class KubeletRollback implements KubeletCalls {
     for (const uid of uids) await this.#waitUntilCleared(uid, clearMsMax);
   }
 
-  async shutDownPods(uids: readonly string[]): Promise<void> {
-    const { workers, records } = this.#deps;
+  async shutDownPods(uids: readonly string[], directory: string): Promise<void> {
+    const { workers, records, cache, boots } = this.#deps;
+    for (const { uid, pod } of uids.flatMap((each) => records.get(each) ?? [])) {
+      await boots.prepareSave(pod, await cache.refresh(uid), directory);
+    }
     for (const uid of uids) workers.clear(uid, { shutsDown: true });
     for (const uid of uids) {
       const graceSeconds = graceSecondsOf({ pod: records.get(uid)?.pod }, undefined);
@@ -60,6 +67,7 @@ export class KubeletRollback implements KubeletCalls {
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     for (let record = records.get(uid); record?.restart !== undefined; record = records.get(uid)) {
       if (record.restart === 'cleared') return;
+      if (record.restart === 'shutdown requested') this.#deps.boots.throwIfFailed(uid);
       if (clock.monotonicMs() > deadlineMs) {
         throw new Error(`the kubelet of ${nodeName} cannot remove the containers of ${formatPod(record.pod)}`);
       }
@@ -67,8 +75,9 @@ export class KubeletRollback implements KubeletCalls {
     }
   }
 
-  async releaseStarts(retriedPods: readonly string[]): Promise<void> {
-    this.#deps.startRetries.select(retriedPods);
+  async releaseStarts(plan: BootPlan): Promise<void> {
+    await this.#deps.boots.begin(plan);
+    this.#deps.startRetries.select(plan.retriedPods);
     await this.#release();
   }
 
@@ -76,9 +85,18 @@ export class KubeletRollback implements KubeletCalls {
     return this.#deps.startRetries.isRetrying();
   }
 
+  async listPendingBoots(awaitsAll: boolean): Promise<readonly PendingBoot[]> {
+    return this.#deps.boots.listPending(awaitsAll);
+  }
+
+  async finishBoots(): Promise<void> {
+    this.#deps.boots.end('finished');
+  }
+
   /** Call this when the rollback has finished or died. It never rejects. */
   async end(): Promise<void> {
     this.#deps.startRetries.select([]);
+    this.#deps.boots.end('abandoned');
     if (this.#isHolding) await this.#release().catch(() => undefined);
   }
 

@@ -6,6 +6,7 @@ import type { StepRecorder } from '../../base/tracing/step.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal, isStaticPod } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { PodBoots } from '../checkpoint/pod-boots.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
 import type { WatchedKind } from '../cluster/watched-objects.ts';
 import { podPullSecrets } from '../images/pull-secrets.ts';
@@ -69,6 +70,7 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly runtime: PodRuntime;
   readonly killer: ContainerKiller;
   readonly startRetries: StartRetries;
+  readonly boots: Pick<PodBoots, 'save'>;
   readonly placement: Pick<PodPlacement, 'admit' | 'release'>;
   readonly removeContainer: (id: string) => Promise<void>;
   readonly removeSandbox: (id: string) => Promise<void>;
@@ -348,9 +350,10 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
 
   async #shutDown({ uid, pod }: WorkRecord): Promise<void> {
-    const { cache, killer, prober } = this.#deps;
+    const { cache, killer, prober, boots } = this.#deps;
     prober.forgetPod(uid);
     await killer.killAll(uid, await cache.refresh(uid), { pod, isForCheckpoint: true });
+    await boots.save(pod);
   }
 
   #deferIfHeld({ uid, pod }: WorkRecord): boolean {

@@ -7,10 +7,14 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { answerCalls, callMethod } from '../../base/line-calls.ts';
 import { aborted } from '../../base/signals.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
-import { rollbackSocketName } from '../contracts/rollback-calls.ts';
+import { keepRunningLabel, PodFilesError, rollbackSocketName } from '../contracts/rollback-calls.ts';
 import type { KubeletRollback } from './kubelet-rollback.ts';
 
 function describeError(err: unknown): object {
+  if (err instanceof PodFilesError) {
+    const remedy = `remove that cause, or let the pod keep running with the label ${keepRunningLabel}=true`;
+    return { code: 'bad-file', message: err.message, fix: `${remedy}, and take a new checkpoint` };
+  }
   const fix = 'run "coxswain start", or "coxswain connect" if the node is disconnected, and roll back again';
   return { code: 'not-up', message: errorMessage(err), fix };
 }

@@ -1,4 +1,4 @@
-/** What a test sees: the checkpoint was a clean shutdown, and each rollback is a boot from those disks. */
+/** What a test sees: the checkpoint was a clean shutdown, and each rollback is a boot with the files of that time. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
@@ -14,6 +14,7 @@ jest.setTimeout(600_000);
 
 const manifests = path.join(__dirname, '../../robustness/rollback/restarted-pods.yaml');
 const traces = ['/trace', '/memory/trace', '/dev/shm/trace', '/dev/mqueue/trace'];
+const seeds = ['/seed', '/memory/seed', '/dev/shm/seed'];
 
 let home: string;
 let client: ApiClient;
@@ -44,6 +45,7 @@ async function expectCheckpointFiles() {
   const script = `wget -qO- http://db; ls ${traces.join(' ')} /disk/trace /empty/trace; cat /disk/index.html /color`;
   // The init container has run once before the checkpoint, and once since.
   expect(await inPod('app', script)).toBe('prepared\nprepared\nblue');
+  expect(await inPod('app', `cat ${seeds.join(' ')}`)).toBe('seeded\n'.repeat(seeds.length));
   expect(await coxswain('kubectl', 'logs', 'app')).toBe('starting\n');
 }
 
@@ -62,8 +64,8 @@ describe.each([
     await coxswain('kubectl', 'apply', '-f', manifests);
     await waitForPods('app', 'db', 'kept', 'writer');
     await coxswain('kubectl', 'wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/finished');
-    await inPod('app', `touch ${traces.join(' ')}`);
-    await onNode(await nodeOf('writer'), 'mkdir /srv/existing');
+    await inPod('app', `echo seeded | tee ${seeds.join(' ')}; touch /dev/mqueue/trace`);
+    await onNode(await nodeOf('writer'), 'mkdir /srv/existing; echo fixture > /srv/existing/file');
     saved = await describePod('app');
     await coxswain('checkpoint');
   });
@@ -93,7 +95,7 @@ describe.each([
     await expectWriterFiles();
   });
 
-  test("removes a directory that a test's volume has created, but not one that was there before", async () => {
+  test("removes a directory that a test's volume has created, and restores one that was there before", async () => {
     const node = await nodeOf('writer');
     const volumes = ['/srv/created', '/srv/existing'].map((directory, index) => ({
       name: `volume-${index}`,
@@ -104,8 +106,11 @@ describe.each([
     const overrides = JSON.stringify({ spec: { nodeName: node, containers, volumes } });
     await coxswain('kubectl', 'run', 'new', '--image=busybox:1.37', `--overrides=${overrides}`);
     await waitForPods('new');
+    await inPod('new', 'echo test > /volume-1/file');
+    await coxswain('kubectl', 'delete', 'pod', 'new', '--force');
     await coxswain('rollback');
     expect(await onNode(node, 'ls -d /srv/created /srv/existing || true')).toBe('/srv/existing\n');
+    expect(await onNode(node, 'cat /srv/existing/file')).toBe('fixture\n');
   });
 
   test.each([
@@ -141,7 +146,11 @@ describe.each([
   });
 
   test('refuses a volume that it cannot restore, until that has the label', async () => {
-    const spec = { capacity: { storage: '1Mi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/etc/ssl' } };
+    const spec = {
+      capacity: { storage: '1Mi' },
+      accessModes: ['ReadWriteOnce'],
+      hostPath: { path: '/etc/kubernetes' },
+    };
     await client.raw('POST', '/api/v1/persistentvolumes', { metadata: { name: 'system' }, spec });
     await expect(coxswain('checkpoint', '--as=other')).rejects.toThrow('label pv system coxswain.io/keep-running=true');
     await coxswain('kubectl', 'label', 'pv', 'system', 'coxswain.io/keep-running=true');

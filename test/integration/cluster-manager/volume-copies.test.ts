@@ -14,7 +14,6 @@ let copies: VolumeCopies;
 
 const inVolume = (script: string) => execFileSync('bash', ['-ec', script], { cwd: volume, encoding: 'latin1' });
 const describeVolume = () => inVolume(`find . -printf '%p %y %m %n %T@ %l\\n' -type f -execdir md5sum {} + | sort`);
-const owning = (...paths: string[]) => ({ paths, includes: () => true });
 const deepTree = 'for level in {1..25}; do name=$(printf "%0200d" 0); mkdir $name; cd $name; done; echo deep > file';
 
 function setMounts(...names: string[]) {
@@ -57,13 +56,13 @@ test.each([
   ['the removal of the volume', 'rm -r "$PWD"'],
 ])('%s is found and undone', async (_, script) => {
   const before = describeVolume();
-  expect(await copies.findChanged('first', owning(volume))).toEqual([]);
+  expect(await copies.findChanged('first', [volume])).toEqual([]);
   inVolume(script);
-  expect(await copies.findChanged('first', owning())).toEqual([volume]);
+  expect(await copies.findChanged('first', [volume])).toEqual([volume]);
   await copies.restore('first', [volume]);
   expect(describeVolume()).toBe(before);
   expect(inVolume('cat ../outside/link')).toBe('four\n');
-  expect(await copies.findChanged('first', owning(volume))).toEqual([]);
+  expect(await copies.findChanged('first', [volume])).toEqual([]);
 });
 
 test('an unchanged file is not copied again', async () => {
@@ -79,19 +78,46 @@ test('two checkpoints can take turns, also with a very deep tree', async () => {
   await copies.save('second', [volume], []);
   await copies.restore('first', [volume]);
   expect(describeVolume()).toBe(first);
-  await copies.restore('second', await copies.findChanged('second', owning()));
+  await copies.restore('second', await copies.findChanged('second', [volume]));
   expect(inVolume('find . -mindepth 20 -name file -execdir cat {} +')).toBe('deep\n');
 });
 
 test('a new volume is removed', async () => {
   const added = path.join(directory, 'outside');
-  await copies.restore('first', await copies.findChanged('first', owning(volume, added)));
+  await copies.restore('first', await copies.findChanged('first', [volume, added]));
   expect(existsSync(added)).toBe(false);
 });
 
-test("a copy of a directory that is not the cluster's is never restored", async () => {
-  inVolume('echo changed > untouched');
-  expect(await copies.findChanged('first', { paths: [], includes: () => false })).toEqual([]);
+test('a volume can be a single file', async () => {
+  const file = `${volume}/untouched`;
+  inVolume('chmod 640 untouched');
+  await copies.save('second', [file], []);
+  inVolume('echo changed >> untouched; chmod 600 untouched');
+  await copies.restore('second', [file]);
+  expect(inVolume('cat untouched; stat -c %a untouched')).toBe('three\n640\n');
+  expect(await copies.findChanged('second', [file])).toEqual([]);
+});
+
+test('an extended attribute that a test has added to a directory is removed', async () => {
+  const tar = 'tar --xattrs --xattrs-include="user.*" --no-recursion';
+  const listAttributes = () => inVolume(`${tar} -c a | ${tar} -tvv`);
+  inVolume(`tar --format=posix --pax-option=SCHILY.xattr.user.test:=1 --no-recursion -c a | ${tar} -x`);
+  expect(listAttributes()).toContain('user.test');
+  await copies.restore('first', [volume]);
+  expect(listAttributes()).not.toContain('user.test');
+});
+
+test('a directory that became a volume only later gets its files back, and a new one loses its parents', async () => {
+  const roles = new Map([
+    ['/', 'ignored'],
+    [directory, 'data'],
+    [`${directory}/copies`, 'busy'],
+  ] as const);
+  await copies.saveRest('first', roles);
+  inVolume('echo changed > ../outside/link; touch ../outside/new; mkdir -p ../created/below');
+  await copies.restore('first', [`${directory}/outside`, `${directory}/created/below`]);
+  expect(inVolume('cat ../outside/*')).toBe('four\n');
+  expect(readdirSync(directory).sort()).toEqual(['copies', 'outside', 'volume']);
 });
 
 describe('a mount inside a volume', () => {
@@ -101,7 +127,7 @@ describe('a mount inside a volume', () => {
     await copies.save('second', [volume], []);
     inVolume('touch "c/[host]/new"');
     expect(readdirSync(path.join(directory, 'copies/second/0/data/c'))).toEqual(['link']);
-    expect(await copies.findChanged('second', owning())).toEqual([]);
+    expect(await copies.findChanged('second', [volume])).toEqual([]);
   });
 
   test.each([
@@ -129,9 +155,9 @@ test('missing copies are reported before anything changes', async () => {
   await copies.save('second', [volume], []);
   await copies.removeExcept(['second']);
   expect(readdirSync(path.join(directory, 'copies'))).toEqual(['second']);
-  await expect(copies.findChanged('first', owning())).rejects.toThrow('lacks its part of the checkpoint');
+  await expect(copies.findChanged('first', [volume])).rejects.toThrow('lacks its part of the checkpoint');
   await removeTree(path.join(directory, 'copies/second/0/data'));
-  await expect(copies.findChanged('second', owning())).rejects.toThrow(`copy of ${volume} is missing`);
+  await expect(copies.findChanged('second', [volume])).rejects.toThrow(`copy of ${volume} is missing`);
 });
 
 test('a socket that a process has replaced is removed', async () => {

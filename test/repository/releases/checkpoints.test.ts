@@ -26,12 +26,16 @@ test.each([
   execFileSync('tar', ['-xzf', path.join(__dirname, 'stores', sample), `--one-top-level=${directory}`]);
   const root = path.join(directory, 'coxswain-checkpoints');
   const saved = await new CheckpointFiles(path.join(root, 'objects')).load('sample', store);
-  expect(saved).toMatchObject({ restartPods: true, takenAtMs: expect.any(Number) });
+  expect(saved).toMatchObject({
+    restartPods: !sample.startsWith('1159e398'),
+    hasEmptyDirs: sample.startsWith('456152e0'),
+    takenAtMs: expect.any(Number),
+  });
   const entries = withoutElapsedTime(saved.entries, saved.takenAtMs, saved.takenAtMs + 1e9);
   expect([...entries.values()].filter(({ object }) => object === undefined)).toEqual([]);
   const { volumes, podsToShutDown } = planCheckpoint(entries, true);
   expect(podsToShutDown).toHaveLength(1);
   const onFirstNode = volumes.filter(({ nodes }) => nodes?.includes('m-k8s')).map((volume) => volume.path);
   const copies = new VolumeCopies(path.join(root, 'volumes'));
-  expect(await copies.listSaved(String(saved.volumesId))).toEqual(onFirstNode);
+  expect(await copies.listSaved(saved.volumesId)).toEqual({ volumes: onFirstNode });
 });

@@ -11,17 +11,19 @@ export async function findInnerMounts(volume: string): Promise<readonly string[]
   return mountPoints().flatMap((mount) => (mount.path.startsWith(prefix) ? [mount.path.slice(prefix.length)] : []));
 }
 
-/** Removes a file or a directory of a volume, but keeps the inner mounts and the directories that lead to them. */
+/** Removes a file or a directory of a volume, but keeps the mount points and the directories that lead to them. */
 export async function removeAroundMounts(
   volume: string,
   mounts: readonly string[],
   file: string | Buffer = volume,
 ): Promise<void> {
   const mountPaths = mounts.map((mount) => path.join(volume, mount));
+  const isMountPoint = file === volume && mountPoints().some((mount) => mount.path === volume);
   await walkTree(file, {
     enter: async (entry) => {
       const name = path.normalize(entry.path().toString());
       if (mountPaths.includes(name)) return false;
+      if (isMountPoint && name === volume) return true;
       if (mountPaths.some((mount) => isAtOrBelow(mount, name))) return true;
       await removeTree(entry.address);
       return false;

@@ -1,6 +1,6 @@
 import type { CriClient } from '../../../cri/client/cri-client.ts';
 import { configSourceAnnotation, podUidLabel } from '../../../kubelet/contracts/labels.ts';
-import { rollbackSocketName } from '../../../kubelet/contracts/rollback-calls.ts';
+import { type FileSetId, type PendingBoot, rollbackSocketName } from '../../../kubelet/contracts/rollback-calls.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
 import { poll } from '../../../host/poll.ts';
@@ -15,11 +15,13 @@ import type {
   NodeExpectations,
   NodeInspection,
   PodPorts,
+  StartSummary,
   VolumeDirectory,
+  VolumeUse,
 } from '../contracts.ts';
 import { announceRollback } from './announce-rollback.ts';
 import { findNodeDelays } from './node-delays.ts';
-import { findForeignVolumes, findOwnVolumes, readDiskLayout } from './own-volumes.ts';
+import { NodeVolumes } from './node-volumes.ts';
 import { listPodDirectories, restorePodDirectories } from './pod-files.ts';
 import {
   findPodProcesses,
@@ -54,6 +56,7 @@ export interface NodeSessionDependencies {
 /** The work on one node during one checkpoint or one rollback. */
 export class NodeSession implements NodeCalls {
   readonly #deps: NodeSessionDependencies;
+  readonly #volumes: NodeVolumes;
   /** The functions that resume the paused pods. */
   readonly #resumers: (() => void)[] = [];
   #startControllers: (() => void) | undefined;
@@ -63,6 +66,7 @@ export class NodeSession implements NodeCalls {
   #releasedAtMs: number | undefined;
   constructor(deps: NodeSessionDependencies) {
     this.#deps = deps;
+    this.#volumes = new NodeVolumes(deps.nodeName, deps.copies);
   }
 
   async stopControllers(): Promise<boolean> {
@@ -82,8 +86,8 @@ export class NodeSession implements NodeCalls {
     return this.#hold !== undefined;
   }
 
-  async shutDownPods(uids: readonly string[]): Promise<void> {
-    await this.#hold?.kubelet.shutDownPods(uids);
+  async shutDownPods(volumesId: string, uids: readonly string[]): Promise<void> {
+    await this.#hold?.kubelet.shutDownPods(uids, this.#deps.copies.podsDirectory(volumesId));
   }
 
   async #readySandboxes(): Promise<readonly Sandbox[]> {
@@ -108,10 +112,31 @@ export class NodeSession implements NodeCalls {
     await clearSharedMemory(sandboxes.filter(({ podUid }) => uids.includes(podUid)).map(({ id }) => id));
   }
 
-  async releaseStarts(retriedPods: readonly string[]): Promise<void> {
+  async releaseStarts(volumesId: string, start: StartSummary, lateFiles: readonly FileSetId[]): Promise<void> {
     announceRollback();
-    await this.#hold?.kubelet.releaseStarts(retriedPods);
+    await this.#hold?.kubelet.releaseStarts({
+      directory: this.#deps.copies.podsDirectory(volumesId),
+      startingPods: start.startingPods,
+      retriedPods: start.awaitedPods,
+      lateFiles,
+    });
     this.#releasedAtMs = Date.now();
+  }
+
+  readLateFiles(volumesId: string): Promise<readonly FileSetId[] | undefined> {
+    return this.#deps.copies.readLateFiles(volumesId);
+  }
+
+  writeLateFiles(volumesId: string, lateFiles: readonly FileSetId[]): Promise<void> {
+    return this.#deps.copies.writeLateFiles(volumesId, lateFiles);
+  }
+
+  async listPendingBoots(awaitsAll: boolean): Promise<readonly PendingBoot[]> {
+    return (await this.#hold?.kubelet.listPendingBoots(awaitsAll)) ?? [];
+  }
+
+  async finishBoots(): Promise<void> {
+    await this.#hold?.kubelet.finishBoots();
   }
 
   async end(): Promise<void> {
@@ -119,6 +144,7 @@ export class NodeSession implements NodeCalls {
     this.#hold = undefined;
     await this.resumePods();
     await this.startControllers();
+    await this.#volumes.end();
   }
 
   pausePods(uids: readonly string[]): Promise<void> {
@@ -139,19 +165,18 @@ export class NodeSession implements NodeCalls {
     return images.map(({ id, tags, digests }) => ({ id, tags, digestNames: digests }));
   }
 
-  #onThisNode(volumes: readonly VolumeDirectory[]): readonly VolumeDirectory[] {
-    return volumes.filter(({ nodes }) => nodes?.includes(this.#deps.nodeName) ?? true);
+  findForeignVolumes(volumes: readonly VolumeDirectory[]): Promise<readonly VolumeDirectory[]> {
+    return this.#volumes.findForeign(volumes);
   }
 
-  async findForeignVolumes(volumes: readonly VolumeDirectory[]): Promise<readonly VolumeDirectory[]> {
-    return findForeignVolumes(await readDiskLayout(), this.#onThisNode(volumes));
+  prepareCopy(volumes: readonly VolumeDirectory[]): Promise<void> {
+    return this.#volumes.prepareSave(volumes);
   }
 
   async copyVolumes(volumesId: string, plan: CheckpointPlan, imageIds: readonly string[]): Promise<void> {
     const { copies } = this.#deps;
     const mappedInodes = new Set(findPodProcesses(plan.podsToPause).flatMap(({ pid }) => sharedMappings(pid)));
-    const { paths } = await findOwnVolumes(await readDiskLayout(), this.#onThisNode(plan.volumes));
-    await copies.save(volumesId, [...paths, ...(await listPodDirectories(plan))], [...mappedInodes]);
+    await this.#volumes.save(volumesId, plan.volumes, await listPodDirectories(plan), [...mappedInodes]);
     await copies.protectImages(volumesId, imageIds);
     await this.#confirmHold();
   }
@@ -163,6 +188,10 @@ export class NodeSession implements NodeCalls {
 
   syncVolumes(volumesId: string): Promise<void> {
     return this.#deps.copies.sync(volumesId);
+  }
+
+  discardCopies(volumesId: string): Promise<void> {
+    return this.#deps.copies.discard(volumesId);
   }
 
   removeCopiesExcept(volumesIds: readonly string[]): Promise<void> {
@@ -187,19 +216,16 @@ export class NodeSession implements NodeCalls {
     return new Map(running.map(({ id, labels }) => [id, labels[podUidLabel]]));
   }
 
-  async #changedVolumes(
-    checkpoint: CheckpointSummary,
-    volumes: readonly VolumeDirectory[],
-  ): Promise<readonly string[]> {
-    const ownVolumes = await findOwnVolumes(await readDiskLayout(), this.#onThisNode(volumes), checkpoint.takenAtMs);
-    return this.#deps.copies.findChanged(checkpoint.volumesId, ownVolumes);
+  async #reusableSandboxes({ hasEmptyDirs }: CheckpointSummary): Promise<readonly string[]> {
+    // A pod that loses its sandbox loses its emptyDir volumes too.
+    return hasEmptyDirs ? this.#unchangedSandboxes : (await this.#readySandboxes()).map(({ podUid }) => podUid);
   }
 
-  async inspect(checkpoint: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection> {
+  async inspect(checkpoint: CheckpointSummary, use: VolumeUse): Promise<NodeInspection> {
     const isHeld = this.#hold !== undefined;
     const [changedVolumes, unchangedSandboxes] = await Promise.all([
-      this.#changedVolumes(checkpoint, volumes),
-      isHeld ? this.#unchangedSandboxes : [],
+      this.#volumes.inspect(checkpoint, use),
+      isHeld ? this.#reusableSandboxes(checkpoint) : [],
     ]);
     const presentPods = await this.#presentPods();
     return { node: this.#deps.nodeName, presentPods, unchangedSandboxes, isHeld, changedVolumes };
@@ -241,10 +267,14 @@ export class NodeSession implements NodeCalls {
     await this.#deps.copies.restore(volumesId, directories, () => this.#confirmHold());
   }
 
-  async restorePodFiles(volumesId: string, uids: readonly string[]): Promise<void> {
+  restoreIdleVolumes(volumesId: string): Promise<void> {
+    return this.#volumes.restoreIdle(volumesId, () => this.#confirmHold());
+  }
+
+  async restorePodFiles(checkpoint: CheckpointSummary, uids: readonly string[]): Promise<void> {
     // Without a hold, the pods are starting already.
     if (uids.length === 0 || this.#hold === undefined) return;
-    await restorePodDirectories(this.#deps.copies, volumesId, uids, () => this.holdStarts());
+    await restorePodDirectories(this.#deps.copies, checkpoint, uids, () => this.holdStarts());
   }
 
   async findDelays(expected: NodeExpectations): Promise<NodeDelays> {

@@ -3,12 +3,19 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { StoreEntry } from '../objects/object-store.ts';
 import { listVolumeDirectories } from '../objects/volume-directories.ts';
+import { readNodeRoles } from './node-paths.ts';
 import { findForeignVolumes, findOwnVolumes, type DiskLayout } from './own-volumes.ts';
 
 const parent = temporaryDirectory('own-volumes-');
 const root = path.join(parent, 'volumes');
 const data = path.join(parent, 'data');
-const ownDisk: DiskLayout = { roots: [root], foreignMounts: [], readOnlyMounts: [], copiedAtMs: -Infinity };
+const ownDisk: DiskLayout = {
+  roots: [root],
+  roles: readNodeRoles(),
+  foreignMounts: [],
+  readOnlyMounts: [],
+  copiedAtMs: -Infinity,
+};
 const link = path.join(parent, 'link');
 
 beforeAll(() => {
@@ -36,21 +43,56 @@ test.each<[string, Partial<DiskLayout>, string[]]>([
 
 const named = (...paths: string[]) => paths.map((directory) => ({ path: directory, pods: [] }));
 
+const withRest = { volumes: [], rest: { root: path.join(parent, 'rest'), skipped: [] } };
+
 test("a volume outside the default StorageClass is the cluster's, together with one inside it", async () => {
   const { paths } = await findOwnVolumes({ ...ownDisk, roots: [] }, named(data, `${data}/inner`, `${parent}/missing`));
-  expect(paths).toEqual([data]);
+  expect(paths).toEqual([data, `${parent}/missing`]);
 });
 
-test('a directory from before the checkpoint does not count as new', async () => {
-  const { paths, includes } = await findOwnVolumes({ ...ownDisk, roots: [] }, named(data), Date.now() + 1000);
-  expect(paths).toEqual([]);
-  expect(includes(data)).toBe(true);
+test('a directory that a test has mounted is restored only if the checkpoint has a record of it', async () => {
+  const disk = { ...ownDisk, roots: [] };
+  expect((await findOwnVolumes(disk, named(data), withRest)).paths).toEqual([data]);
+  expect((await findOwnVolumes(disk, named(data), { volumes: [] })).paths).toEqual([]);
+  const skipping = { ...withRest, rest: { ...withRest.rest, skipped: [data] } };
+  expect((await findOwnVolumes(disk, named(`${data}/inner`), skipping)).paths).toEqual([]);
+});
+
+test('a directory is restored around what has the label, a copy of its own, or a mount of the host', async () => {
+  const disk = { ...ownDisk, foreignMounts: [`${parent}/host`] };
+  const volumes = [...named(parent), { path: `${parent}/kept`, pods: [], isExcluded: true }];
+  const saved = { ...withRest, volumes: [`${data}/inner`] };
+  const { paths, unrestorable } = await findOwnVolumes(disk, volumes, saved);
+  expect(paths.filter((each) => !each.startsWith(root)).sort()).toEqual([`${data}/inner`, link]);
+  expect(unrestorable).toEqual([`${parent}/host`]);
+});
+
+test.each([
+  ['/etc/my-application', ['/etc/my-application'], []],
+  ['/etc/kubernetes/manifests', [], ['/etc/kubernetes/manifests']],
+  ['/usr/bin', [], ['/usr/bin']],
+  ['/var/lib/etcd', [], ['/var/lib/etcd']],
+  ['/var/lib/kubelet/pods', [], []],
+  ['/sys/fs/bpf', [], []],
+])('a test that mounts %s gets %j restored, and must not write to %j', async (mounted, restored, watched) => {
+  const { paths, unrestorable } = await findOwnVolumes({ ...ownDisk, roots: [] }, named(mounted), withRest);
+  expect(paths).toEqual(restored);
+  expect(unrestorable).toEqual(watched);
+});
+
+test("a mount of the whole node restores nothing of the node's own", async () => {
+  const { paths, unrestorable } = await findOwnVolumes({ ...ownDisk, roots: [] }, named('/'), withRest);
+  expect(paths).toContain('/tmp');
+  expect(paths.filter((each) => /^\/(etc|usr|run|proc|dev|var\/lib\/(kubelet|containerd))(\/|$)/.test(each))).toEqual(
+    [],
+  );
+  expect(unrestorable).toContain('/etc/kubernetes');
 });
 
 test('a volume with the label is left alone', async () => {
-  const { paths, includes } = await findOwnVolumes(ownDisk, [{ path: `${root}/declared`, pods: [], isExcluded: true }]);
+  const volumes = [{ path: `${root}/declared`, pods: [], isExcluded: true }];
+  const { paths } = await findOwnVolumes(ownDisk, volumes, { volumes: [`${root}/declared`] });
   expect(paths).not.toContain(`${root}/declared`);
-  expect(includes(`${root}/declared`)).toBe(false);
 });
 
 test.each<[string, Partial<DiskLayout>, boolean]>([
@@ -60,14 +102,24 @@ test.each<[string, Partial<DiskLayout>, boolean]>([
   [data, { foreignMounts: [parent], readOnlyMounts: [parent] }, false],
   [data, { foreignMounts: [parent] }, true],
   [`${root}/declared/part`, { foreignMounts: [`${root}/declared/part`] }, true],
-  [link, {}, true],
-  [`${link}/declared`, {}, true],
   [root, {}, true],
-  ...['/', '/var', '/tmp', '/etc/ssl', '/dev/loop0', '/var/lib/coxswain/volumes'].map(
+  ...['/var', '/tmp', '/etc/ssl'].map((directory): [string, Partial<DiskLayout>, boolean] => [directory, {}, false]),
+  ...['/etc/kubernetes', '/usr/bin', '/dev/loop0', '/var/lib/coxswain/volumes'].map(
     (directory): [string, Partial<DiskLayout>, boolean] => [directory, {}, true],
   ),
-])('whether a rollback must leave a directory alone, case %#', async (directory, settings, isForeign) => {
-  expect(await findForeignVolumes({ ...ownDisk, ...settings }, named(directory))).toHaveLength(isForeign ? 1 : 0);
+])('whether a checkpoint refuses a PersistentVolume, case %#', async (directory, settings, isForeign) => {
+  const volume = { path: directory, pods: [], requiredBy: { kind: 'PersistentVolume', name: 'data' } as const };
+  expect(await findForeignVolumes({ ...ownDisk, ...settings }, [volume])).toHaveLength(isForeign ? 1 : 0);
+});
+
+test.each([
+  [data, true],
+  ['/var/lib/containerd', true],
+  ['/run/containerd/containerd.sock', false],
+  ['/etc/cni/net.d', false],
+])('a checkpoint refuses a pod that can write to %s: %s', async (directory, isForeign) => {
+  const disk = { ...ownDisk, foreignMounts: [parent] };
+  expect(await findForeignVolumes(disk, named(directory))).toHaveLength(isForeign ? 1 : 0);
 });
 
 test.each([

@@ -1,9 +1,8 @@
 /**
- * Decides which directories a rollback may overwrite or remove: the data directories on the node's own disk, and those
- * that this cluster has provisioned in a directory of the host. A mount point is never one of them.
+ * Decides which paths a rollback may overwrite or remove: the data on the node's own disk that pods can write to, and the
+ * volumes that this cluster has provisioned in a directory of the host. A mount of the host is never one of them.
  */
-import type { Stats } from 'node:fs';
-import { lstat, readFile, realpath, stat } from 'node:fs/promises';
+import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
@@ -12,24 +11,20 @@ import { savedAtFile } from '../../../kubelet/contracts/restored-node.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import { type MountPoint, mountPoints } from '../../../host/mount-points.ts';
-import { kindVolumes, plainDirectories, checkpointPaths } from '../../../cluster-model/state/node-disk.ts';
+import { kindVolumes, plainDirectories } from '../../../cluster-model/state/node-disk.ts';
 import type { VolumeDirectory } from '../contracts.ts';
+import { hasInnerRoles, type PathRole, type PathRoles, readNodeRoles, roleOf, splitByRole } from './node-paths.ts';
 
 /** The parent directories of the default StorageClass's volumes. The second is that of a kind cluster. */
 const volumeRoots = [claimDirectoriesRoot, kindVolumes.mountPoint];
 
-/** The node's own programs and components need everything in these directories. */
-const systemDirectories = [
-  ...['/proc', '/sys', '/dev', '/run', '/var/run', '/boot', '/etc', '/usr', '/bin', '/sbin', '/lib', '/lib64'],
-  ...['/opt/cni', '/var/log', '/var/lib/containerd', '/var/lib/docker', '/var/lib/etcd', '/var/lib/cni', kubeletRoot],
-  ...['/var/lib/coxswain', path.dirname(checkpointPaths.objects), kindVolumes.source, kindVolumes.mountPoint],
-];
-/** Every node has these, so only a directory in them can be a volume. */
-const sharedDirectories = ['/tmp', '/mnt', '/srv', '/home', '/root', '/media', '/var/tmp', '/var/cache'];
+/** A node mounts these itself. */
+const nodeMounts = ['/', '/var/lib', '/etc', '/run', '/opt/cni/bin'];
 
 export interface DiskLayout {
   /** The parent directories of volumes. */
   readonly roots: readonly string[];
+  readonly roles: PathRoles;
   /** All mount points but those of the node's own disk. */
   readonly foreignMounts: readonly string[];
   /** Those of them that no pod can write to. */
@@ -39,14 +34,29 @@ export interface DiskLayout {
 }
 
 export interface OwnVolumes {
-  /** Those that are on the node's disk now, or that a PersistentVolume names. None is inside another. */
+  /** What a rollback restores. None is inside another, and some may not exist. */
+  readonly paths: readonly string[];
+  /** Whether a path is a volume of the default StorageClass, or was one. */
+  readonly isClaimDirectory: (directory: string) => boolean;
+  /** The roles of the node's paths, with its mounts and the volumes that have the label. */
+  readonly roles: PathRoles;
+  /** The paths that pods can write to, and that no rollback restores. */
+  readonly unrestorable: readonly string[];
+}
+
+/** What a checkpoint has copied on one node. */
+export interface SavedPaths {
+  /** The paths that have a copy of their own. */
+  readonly volumes: readonly string[];
+  /** The copy of the node's other data, and the paths that are not a part of it. Formats 1 to 3 have none. */
+  readonly rest?: { readonly root: string; readonly skipped: readonly string[] } | undefined;
+}
+
+interface ClaimDirectories {
+  /** Those that are on the node's disk now, or that a PersistentVolume names. */
   readonly paths: readonly string[];
   /** It is also true of a volume that has been removed from the node's disk. */
   readonly includes: (directory: string) => boolean;
-}
-
-export function overlaps(first: string, second: string): boolean {
-  return isAtOrBelow(first, second) || isAtOrBelow(second, first);
 }
 
 async function isSameDirectory(first: string, second: string): Promise<boolean> {
@@ -66,13 +76,14 @@ function isPartOfDisk(mount: MountPoint, mounts: readonly MountPoint[]): boolean
 export async function readDiskLayout(): Promise<DiskLayout> {
   const mounts = mountPoints();
   const { source, mountPoint } = kindVolumes;
-  const ownMounts = ['/', '/var/lib'];
+  const ownMounts = [...nodeMounts];
   const isSourceMounted = mounts.some((mount) => mount.path === source);
   if (!isSourceMounted && (await isSameDirectory(source, mountPoint))) ownMounts.push(mountPoint);
   const foreign = mounts.filter((mount) => !ownMounts.includes(mount.path) && !isPartOfDisk(mount, mounts));
   const savedAt = await readFile(path.join(kubeletRoot, savedAtFile), 'utf8').catch(ignoreErrno('ENOENT'));
   return {
     roots: volumeRoots,
+    roles: readNodeRoles(),
     foreignMounts: foreign.map((mount) => mount.path),
     readOnlyMounts: foreign.filter(({ isReadOnly }) => isReadOnly).map((mount) => mount.path),
     copiedAtMs: savedAt === undefined ? -Infinity : Date.parse(savedAt.trim()),
@@ -86,7 +97,7 @@ export async function resolveLinks(file: string): Promise<string> {
 }
 
 /** Finds the volumes of the default StorageClass, including those that no PersistentVolume names any more. */
-async function findClaimDirectories(disk: DiskLayout, volumes: readonly VolumeDirectory[]): Promise<OwnVolumes> {
+async function findClaimDirectories(disk: DiskLayout, volumes: readonly VolumeDirectory[]): Promise<ClaimDirectories> {
   const { roots, foreignMounts, copiedAtMs } = disk;
   const localRoots: string[] = [];
   const localVolumes: string[] = [];
@@ -110,58 +121,109 @@ async function findClaimDirectories(disk: DiskLayout, volumes: readonly VolumeDi
   return { paths: [...new Set([...provisioned, ...localVolumes])].filter(includes), includes };
 }
 
-/** Whether a volume outside the default StorageClass has a place of its own on the node's disk. */
-async function isDataDirectory({ roots, foreignMounts }: DiskLayout, directory: string): Promise<boolean> {
-  if (sharedDirectories.includes(directory)) return false;
-  if ([...systemDirectories, ...roots].some((other) => overlaps(directory, other))) return false;
-  if (foreignMounts.some((mount) => isAtOrBelow(directory, mount))) return false;
-  const parent = path.dirname(directory);
-  return (await resolveLinks(parent)) === parent;
+export function isRestorable(role: PathRole): boolean {
+  return role === 'data' || role === 'shared';
 }
 
-function readStats(file: string): Promise<Stats | undefined> {
-  return lstat(file).catch(ignoreErrno('ENOENT', 'ENOTDIR'));
+/** Adds the mounts of the host, and the default StorageClass, whose volumes are found by their names. */
+function withMounts({ roles: nodeRoles, roots, foreignMounts, readOnlyMounts }: DiskLayout): Map<string, PathRole> {
+  const roles = new Map(nodeRoles);
+  for (const root of roots) roles.set(root, 'ignored');
+  if (roots.includes(kindVolumes.mountPoint)) roles.set(kindVolumes.source, 'ignored');
+  for (const mount of foreignMounts) {
+    // The kernel and the components have their own mounts.
+    const isNodeMount =
+      ['ignored', 'busy'].includes(roleOf(nodeRoles, mount)) && !roots.some((root) => isAtOrBelow(mount, root));
+    if (isNodeMount || mount === '/dev/shm') continue;
+    const role = readOnlyMounts.includes(mount) ? 'fixed' : 'host';
+    for (const inner of roles.keys().filter((each) => isAtOrBelow(each, mount) && isRestorable(roleOf(roles, each)))) {
+      roles.delete(inner);
+    }
+    roles.set(mount, role);
+  }
+  return roles;
+}
+
+async function resolveAll(volumes: readonly VolumeDirectory[]): Promise<readonly string[]> {
+  return [...new Set(await Promise.all(volumes.map((volume) => resolveLinks(volume.path))))];
+}
+
+function outermost(paths: readonly string[]): readonly string[] {
+  const distinct = new Set(paths);
+  const hasOuter = (file: string): boolean => {
+    const parent = path.dirname(file);
+    return parent !== file && (distinct.has(parent) || hasOuter(parent));
+  };
+  return [...distinct].filter((file) => !hasOuter(file));
 }
 
 /**
- * `volumes` are the directories that volumes name on this node. Outside the default StorageClass, `paths` has only those
- * that were created after `createdAfterMs`. An older one can have had files before a test made it a volume.
+ * `volumes` are the paths that volumes name on this node. `saved` is undefined while a checkpoint is being taken. A
+ * path that it has no record of is left alone, unless it is a new volume of the default StorageClass.
  */
 export async function findOwnVolumes(
   disk: DiskLayout,
   volumes: readonly VolumeDirectory[],
-  createdAfterMs = -Infinity,
+  saved?: SavedPaths,
 ): Promise<OwnVolumes> {
   const claims = await findClaimDirectories(disk, volumes);
-  const dataDirectories = new Set<string>();
-  const candidates = [...claims.paths];
-  for (const directory of new Set(volumes.map((volume) => volume.path))) {
-    if (!(await isDataDirectory(disk, directory))) continue;
-    dataDirectories.add(directory);
-    const stats = await readStats(directory);
-    if (stats?.isDirectory() === true && stats.birthtimeMs > createdAfterMs) candidates.push(directory);
+  const mountedRoles = withMounts(disk);
+  const roles = new Map(mountedRoles);
+  const isInRoot = (volume: VolumeDirectory): boolean => disk.roots.some((root) => isAtOrBelow(volume.path, root));
+  const excluded = await resolveAll(volumes.filter(({ isExcluded }) => isExcluded === true));
+  const named = await resolveAll(volumes.filter((volume) => volume.isExcluded !== true && !isInRoot(volume)));
+  // A pod that keeps running and mounts all of /var/log does not exempt the directories of other pods in it.
+  for (const each of excluded.filter((file) => !hasInnerRoles(disk.roles, file))) roles.set(each, 'fixed');
+  for (const each of saved?.rest?.skipped ?? []) {
+    if (isRestorable(roleOf(roles, each)) && !hasInnerRoles(disk.roles, each)) roles.set(each, 'fixed');
   }
-  const includes = (directory: string): boolean => {
-    if (volumes.some((volume) => volume.isExcluded === true && overlaps(directory, volume.path))) return false;
-    return claims.includes(directory) || dataDirectories.has(directory);
-  };
-  const paths = candidates.filter(includes);
-  return { paths: paths.filter((inner) => !paths.some((outer) => inner.startsWith(`${outer}/`))), includes };
+  const isExcludedClaim = (directory: string): boolean =>
+    volumes.some((volume) => volume.isExcluded === true && isAtOrBelow(volume.path, directory));
+  const isClaimDirectory = (directory: string): boolean => claims.includes(directory) && !isExcludedClaim(directory);
+  const paths = [...claims.paths, ...(saved?.volumes ?? [])].filter(isClaimDirectory);
+  for (const volume of saved?.volumes ?? []) {
+    const role = roleOf(mountedRoles, volume);
+    if (!isRestorable(role) || hasInnerRoles(disk.roles, volume)) continue;
+    paths.push(volume);
+    // The copy of a directory above it lacks this one.
+    roles.set(volume, role);
+  }
+  const unrestorable: string[] = [];
+  for (const file of named.filter((each) => !excluded.includes(each))) {
+    if (paths.some((volume) => isAtOrBelow(file, volume)) && roleOf(roles, file) !== 'host') continue;
+    const fileRole = roleOf(mountedRoles, file);
+    if (saved === undefined && isRestorable(fileRole) && roleOf(roles, file) === 'fixed') roles.set(file, fileRole);
+    for (const part of await splitByRole(roles, file, saved?.rest?.root)) {
+      const role = roleOf(roles, part);
+      const isNamed = part === file || (fileRole === 'shared' && !disk.roles.has(file));
+      if (role === 'data' || (role === 'shared' && isNamed)) {
+        if (saved === undefined || saved.rest !== undefined) paths.push(part);
+      } else if (role === 'shared' || role === 'system' || role === 'host' || (role === 'busy' && part === file)) {
+        unrestorable.push(part);
+      }
+    }
+  }
+  return { paths: outermost(paths), isClaimDirectory, roles, unrestorable };
 }
 
-/** Returns the volumes whose changes a rollback would leave. */
+/** Returns the volumes that a checkpoint must refuse, unless they have the label. */
 export async function findForeignVolumes(
   disk: DiskLayout,
   volumes: readonly VolumeDirectory[],
 ): Promise<readonly VolumeDirectory[]> {
-  const { paths, includes } = await findOwnVolumes(disk, volumes);
+  const { paths, isClaimDirectory } = await findOwnVolumes(disk, volumes);
+  const roles = withMounts(disk);
   const foreign: VolumeDirectory[] = [];
-  for (const volume of volumes) {
-    const isInside = (directory: string): boolean => isAtOrBelow(volume.path, directory);
+  for (const volume of volumes.filter(({ isExcluded }) => isExcluded !== true)) {
+    const file = await resolveLinks(volume.path);
+    const isInside = (directory: string): boolean =>
+      isAtOrBelow(file, directory) || isAtOrBelow(volume.path, directory);
     const [mount = ''] = disk.foreignMounts.filter(isInside).sort().reverse();
-    const isSaved = paths.some((directory) => isInside(directory) && !isAtOrBelow(mount, directory));
-    if (isSaved || disk.readOnlyMounts.includes(mount)) continue;
-    if (!includes(volume.path) || (await readStats(volume.path)) !== undefined) foreign.push(volume);
+    const isInClaim = paths.some((each) => isClaimDirectory(each) && isInside(each) && !isAtOrBelow(mount, each));
+    const role = roleOf(roles, file);
+    if (isInClaim || isClaimDirectory(volume.path) || isRestorable(role) || role === 'fixed') continue;
+    // A pod may mount a socket or a device of the node, or read its programs. A rollback notices if it writes.
+    if (volume.requiredBy?.kind === 'PersistentVolume' || role === 'host' || role === 'busy') foreign.push(volume);
   }
   return foreign;
 }

@@ -5,7 +5,7 @@ import { mountPoints } from '../../../host/mount-points.ts';
 import { entriesIn } from '../../../kubelet/contracts/directory-entries.ts';
 import { markSetUp } from '../../../kubelet/volumes/ready-markers.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
-import type { CheckpointPlan } from '../contracts.ts';
+import type { CheckpointPlan, CheckpointSummary } from '../contracts.ts';
 import type { VolumeCopies } from './volume-copies.ts';
 
 const logsRoot = '/var/log/pods';
@@ -33,35 +33,31 @@ async function listEmptyDirs(uids: readonly string[]): Promise<readonly string[]
   return directories.filter((directory) => !mounts.includes(directory));
 }
 
-/** Returns the directories to copy. The kubelet creates an empty volume by itself. */
+/** Returns the directories to copy. */
 export async function listPodDirectories({ activePods, finishedPods }: CheckpointPlan): Promise<readonly string[]> {
   const logs = (await entriesIn(logsRoot)).map((name) => path.join(logsRoot, name));
-  const directories = logs.filter((directory) => hasLogsOf(directory, finishedPods));
-  for (const directory of await listEmptyDirs(activePods)) {
-    if ((await entriesIn(directory)).length > 0) directories.push(directory);
-  }
-  return directories;
+  const finishedLogs = logs.filter((directory) => hasLogsOf(directory, finishedPods));
+  return [...finishedLogs, ...(await listEmptyDirs(activePods))];
 }
 
 /** The kubelet removes the files of a pod that it does not know, so `awaitKubelet` runs before any are restored. */
 export async function restorePodDirectories(
   copies: VolumeCopies,
-  volumesId: string,
+  { volumesId, hasEmptyDirs }: Pick<CheckpointSummary, 'volumesId' | 'hasEmptyDirs'>,
   uids: readonly string[],
   awaitKubelet: () => Promise<unknown>,
 ): Promise<void> {
   const ownerOf = (directory: string): string | undefined =>
     uids.find((uid) => path.dirname(directory) === emptyDirRoot(uid));
-  const saved = (await copies.listSaved(volumesId)).filter(
+  const saved = (await copies.listSaved(volumesId)).volumes.filter(
     (directory) => ownerOf(directory) !== undefined || hasLogsOf(directory, uids),
   );
-  for (const directory of await listEmptyDirs(uids)) {
+  for (const directory of hasEmptyDirs ? await listEmptyDirs(uids) : []) {
     if (!saved.includes(directory)) await removeTree(directory);
   }
   if (saved.length === 0) return;
   await awaitKubelet();
-  const changed = await copies.findChanged(volumesId, { paths: [], includes: (each) => saved.includes(each) });
-  await copies.restore(volumesId, changed);
+  await copies.restore(volumesId, saved);
   for (const directory of saved) {
     const uid = ownerOf(directory);
     // Without the marker, the kubelet would change the owners and modes of the files.

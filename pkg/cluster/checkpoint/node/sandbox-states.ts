@@ -5,18 +5,20 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../../base/errors.ts';
+import { mountPoints } from '../../../host/mount-points.ts';
 import { runCommand } from '../../../host/run-command.ts';
 import { scriptCommand } from '../../../host/shell-script.ts';
 import { entriesIn } from '../../../kubelet/contracts/directory-entries.ts';
+import {
+  containerdSandboxes,
+  findShmMount,
+  sandboxFileNames,
+  sandboxFilePaths,
+} from '../../../kubelet/contracts/sandbox-files.ts';
 import { listPodProcesses, type PodProcess } from './pod-processes.ts';
-import { findShmMount, listShmMounts } from './shared-memory.ts';
 
 const statesDirectory = '/run/coxswain-checkpoints/sandboxes';
-const containerdSandboxes = '/var/lib/containerd/io.containerd.grpc.v1.cri/sandboxes';
-const dockerContainers = '/var/lib/docker/containers';
-/** The runtime mounts these into each container of the pod, which can write to them. */
-const sharedFiles = ['resolv.conf', 'hostname'];
-/** containerd writes such a file once. No container starts this soon afterwards. */
+/** containerd writes each file of a sandbox once. No container starts this soon afterwards. */
 const creationMsMax = 20;
 const parallelHashes = 4;
 
@@ -35,9 +37,7 @@ async function hashNamespaces(pids: readonly number[]): Promise<ReadonlyMap<numb
 
 /** Returns undefined if a container has written to one of them, which it might do again at its next start. */
 async function describeFiles(id: string, shmMount: string | undefined): Promise<readonly unknown[] | undefined> {
-  const files = [containerdSandboxes, dockerContainers].flatMap((root) =>
-    sharedFiles.map((name) => `${root}/${id}/${name}`),
-  );
+  const files = sandboxFileNames.flatMap((name) => sandboxFilePaths(id, name));
   const description: unknown[] = [];
   for (const file of shmMount === undefined ? files : [...files, shmMount]) {
     const stats = await stat(file).catch(ignoreErrno('ENOENT'));
@@ -56,10 +56,10 @@ async function readStates(sandboxes: readonly Sandbox[]): Promise<ReadonlyMap<st
   const processes = listPodProcesses();
   const firstProcess = (id: string): PodProcess | undefined => processes.find(({ containerId }) => containerId === id);
   const hashes = await hashNamespaces(sandboxes.flatMap(({ id }) => firstProcess(id)?.pid ?? []));
-  const shmMounts = listShmMounts();
+  const mounts = mountPoints().map((mount) => mount.path);
   for (const { id } of sandboxes) {
     const hash = hashes.get(firstProcess(id)?.pid ?? 0);
-    const files = await describeFiles(id, findShmMount(shmMounts, id));
+    const files = await describeFiles(id, findShmMount(mounts, id));
     if (hash !== undefined && files !== undefined) states.set(id, JSON.stringify([hash, files]));
   }
   return states;

@@ -1,33 +1,19 @@
 /** Shared memory, message queues and semaphores belong to a pod's sandbox, so they outlive its containers. */
 import { readlinkSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
-import { attempt, ifMissing } from '../../../base/errors.ts';
-import { removeTree } from '../../../base/files/file-tree.ts';
+import { attempt } from '../../../base/errors.ts';
+import { removeEntries } from '../../../base/files/file-tree.ts';
 import { mountPoints } from '../../../host/mount-points.ts';
 import { mustRun } from '../../../host/run-command.ts';
+import { findShmMount } from '../../../kubelet/contracts/sandbox-files.ts';
 import { listPodProcesses } from './pod-processes.ts';
 
 function ipcNamespace(pid: number): string | undefined {
   return attempt(() => readlinkSync(`/proc/${pid}/ns/ipc`));
 }
 
-export function listShmMounts(): readonly string[] {
-  return mountPoints().flatMap(({ path }) => (path.endsWith('/shm') ? [path] : []));
-}
-
-export function findShmMount(shmMounts: readonly string[], sandboxId: string): string | undefined {
-  return shmMounts.find((mount) => mount.includes(`/${sandboxId}/`));
-}
-
-async function removeEntries(directory: string): Promise<void> {
-  for (const name of await readdir(directory, 'buffer').catch(ifMissing([]))) {
-    await removeTree(Buffer.concat([Buffer.from(`${directory}/`), name]));
-  }
-}
-
 /** It skips a sandbox with `hostIPC`, which has neither its own mount nor its own namespace. */
 export async function clearSharedMemory(sandboxIds: readonly string[]): Promise<void> {
-  const mounts = listShmMounts();
+  const mounts = mountPoints().map(({ path }) => path);
   const processes = listPodProcesses();
   const namespaces: string[] = [];
   for (const id of sandboxIds) {

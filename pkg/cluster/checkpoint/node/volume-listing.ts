@@ -1,91 +1,89 @@
 /**
  * A listing names each file of a volume with its inode and its ctime. The kernel updates the ctime at every change of
- * the content or the metadata, and a process cannot set it, so equal listings mean that nothing has changed.
+ * the content or the metadata, and a process cannot set it, so equal listings mean that nothing has changed. Listings
+ * are sorted files, so that other programs can compare them, and only the differences are held in memory.
  */
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { open, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { ignoreErrno } from '../../../base/errors.ts';
 import { runCommand } from '../../../host/run-command.ts';
+import { scriptCommand } from '../../../host/shell-script.ts';
 
-/** This is about 100,000 files. Larger listings are not held in memory. */
+/** This is about 100,000 changes. A volume with more is copied in full. */
 const parsedBytesMax = 8 * 2 ** 20;
 /** A longer path cannot be opened by its name. */
 const pathBytesMax = 3500;
 
-interface ListedFile {
-  readonly isDirectory: boolean;
-  readonly inode: string;
-  readonly record: string;
-}
-
-/** By relative path, in Latin-1, which keeps any bytes. A directory precedes its content, and the root is ".". */
-type Listing = ReadonlyMap<string, ListedFile>;
+/** The letters that find prints for the types of files, by relative path. The root is ".". Latin-1 keeps any bytes. */
+type Records = ReadonlyMap<string, string>;
 
 /**
- * Leaves out `mounts`, which are relative to the directory. Returns false if the directory is missing, or has changed
- * so that it could not be listed.
+ * Leaves out `mounts`, which are relative to the volume. Returns false if the volume is missing, or has changed so that
+ * it could not be listed.
  */
-export async function writeListing(directory: string, mounts: readonly string[], file: string): Promise<boolean> {
-  const patterns = mounts.map((mount) => `${directory}/${mount}`.replace(/[*?[\\]/g, '\\$&'));
+export async function writeListing(volume: string, mounts: readonly string[], file: string): Promise<boolean> {
+  const patterns = mounts.map((mount) => `${volume}/${mount}`.replace(/[*?[\\]/g, '\\$&'));
   const skips = patterns.flatMap((pattern) => ['-path', pattern, '-prune', '-o']);
-  const { code } = await runCommand('find', [directory, '-xdev', ...skips, '-fprintf', file, '%y %i %s %C@ ./%P\\0']);
-  return code === 0;
-}
-
-async function hashFile(file: string): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(file), hash);
-  return hash.digest('hex');
-}
-
-export async function areListingsEqual(cleanFile: string, currentFile: string): Promise<boolean> {
-  return (await hashFile(cleanFile).catch(ignoreErrno('ENOENT'))) === (await hashFile(currentFile));
-}
-
-async function readListing(file: string): Promise<Listing | undefined> {
-  const stats = await stat(file).catch(ignoreErrno('ENOENT'));
-  if (stats === undefined || stats.size > parsedBytesMax) return undefined;
-  const listing = new Map<string, ListedFile>();
-  for (const record of (await readFile(file, 'latin1')).split('\0').slice(0, -1)) {
-    const [type, inode] = record.split(' ', 2) as [string, string];
-    const name = record.slice(record.indexOf('./')).replace(/\/$/, '');
-    if (name.length > pathBytesMax) return undefined;
-    listing.set(name, { isDirectory: type === 'd', inode, record });
-  }
-  return listing;
+  const [shell, ...args] = scriptCommand('list-volume.sh', [volume, file, ...skips]);
+  return (await runCommand(shell, args)).code === 0;
 }
 
 export interface VolumeDifference {
   /** These must be removed first, each with its content. */
   readonly toRemove: readonly string[];
-  /** For a directory, only the owner, the mode and the other attributes must be copied. */
+  /** A directory precedes its content. Only its owner, its mode and its other attributes must be copied. */
   readonly toCopy: readonly string[];
+  /** The directories that stay, and have changed. */
+  readonly changedDirectories: readonly string[];
 }
 
-function compare(clean: Listing, current: Listing): VolumeDifference {
-  const changed = [...clean].filter(([name, { record }]) => current.get(name)?.record !== record);
-  // Hard links stay links only if all of them are copied together.
-  const changedInodes = new Set(changed.map(([, { inode }]) => inode));
-  const stays = (name: string): boolean => {
-    const before = clean.get(name);
-    if (before === undefined) return false;
-    return before.isDirectory ? current.get(name)?.isDirectory === true : !changedInodes.has(before.inode);
-  };
+/** Both listings have only the files whose records differ. */
+function compare(clean: Records, current: Records): VolumeDifference {
+  const isDirectoryInBoth = (name: string): boolean => clean.get(name) === 'd' && current.get(name) === 'd';
+  const stays = (name: string): boolean => isDirectoryInBoth(name) || (!clean.has(name) && !current.has(name));
   const toRemove = [...current.keys()].filter((name) => !stays(name) && stays(path.posix.dirname(name)));
   // A removal changes the modification time of the directory.
-  const parents = new Set(toRemove.map((name) => path.posix.dirname(name)));
-  const toCopy = [...clean].filter(([name, { inode }]) => changedInodes.has(inode) || parents.has(name));
+  const parents = toRemove.map((name) => path.posix.dirname(name));
   // A socket is useless without its process, and the copy need not have it.
-  return { toRemove, toCopy: toCopy.filter(([, { record }]) => !record.startsWith('s')).map(([name]) => name) };
+  const changed = [...clean].filter(([, type]) => type !== 's').map(([name]) => name);
+  return {
+    toRemove,
+    toCopy: [...new Set([...changed, ...parents])].sort(inTreeOrder),
+    changedDirectories: changed.filter(isDirectoryInBoth),
+  };
 }
 
-/** Returns undefined if the whole volume has to be replaced. */
-export async function compareListings(cleanFile: string, currentFile: string): Promise<VolumeDifference | undefined> {
-  const clean = await readListing(cleanFile);
-  const current = await readListing(currentFile);
-  if (clean?.get('.')?.isDirectory !== true || current?.get('.')?.isDirectory !== true) return undefined;
+/** tar sets the time of a directory when it meets the first name outside it. */
+function inTreeOrder(left: string, right: string): number {
+  return left.replaceAll('/', '\0') < right.replaceAll('/', '\0') ? -1 : 1;
+}
+
+/** Returns 'equal', the difference, or 'replace' if the whole volume has to be replaced. */
+export async function compareListings(
+  cleanFile: string,
+  currentFile: string,
+): Promise<VolumeDifference | 'equal' | 'replace'> {
+  const differenceFile = `${currentFile}.difference`;
+  await using output = await open(differenceFile, 'w');
+  const { code } = await runCommand('comm', ['-z', '-3', cleanFile, currentFile], {
+    env: { LC_ALL: 'C' },
+    output: output.fd,
+  });
+  const { size } = await stat(differenceFile);
+  if (code !== 0 || size > parsedBytesMax) return 'replace';
+  if (size === 0) return 'equal';
+  const clean = new Map<string, string>();
+  const current = new Map<string, string>();
+  const unchangedLinks = new Map<string, number>();
+  for (const record of (await readFile(differenceFile, 'latin1')).split('\0').slice(0, -1)) {
+    const [type = '', inode = '', links] = record.trimStart().split(' ', 3);
+    const name = record.slice(record.indexOf('./')).replace(/\/$/, '');
+    if (name.length > pathBytesMax || (name === '.' && type !== 'd')) return 'replace';
+    // comm indents the records of its second file.
+    const isCurrent = record.startsWith('\t');
+    (isCurrent ? current : clean).set(name, type);
+    if (!isCurrent && type !== 'd') unchangedLinks.set(inode, (unchangedLinks.get(inode) ?? Number(links)) - 1);
+  }
+  // Hard links stay links only if all of them are copied together. A renamed directory changes only its own.
+  if (unchangedLinks.values().some((count) => count > 0)) return 'replace';
   return compare(clean, current);
 }

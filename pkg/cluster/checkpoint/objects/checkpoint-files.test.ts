@@ -27,22 +27,25 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test('a checkpoint is read and written without loss, in a private file of format 3', async () => {
+test('a checkpoint is read and written without loss, in a private file of format 4', async () => {
   const saved = await files.load('first', store);
   expect(saved.entries.get('widgets/a')?.object).toEqual({ size: 9007199254740993n });
   await files.save('second', saved);
   const [header = '', ...entries] = gunzipSync(readFileSync(file('second')))
     .toString()
     .split('\n');
-  expect(JSON.parse(header)).toEqual({ ...saved, version: 3, entries: undefined });
+  expect(JSON.parse(header)).toEqual({ ...saved, version: 4, entries: undefined });
   expect(entries).toEqual(format1.split('\n').slice(1));
   expect(statSync(file('second')).mode & 0o777).toBe(0o600);
 });
 
-test.each(['"version":1', '"version":2,"restartPods":true'])('a file with %s gets its own time', async (version) => {
+test.each([
+  ['"version":1', false],
+  ['"version":2,"restartPods":true', true],
+])('a file with %s gets its own time, and has no record of emptyDir volumes', async (version, restartPods) => {
   writeFileSync(file('old'), gzipSync(format1.replace('"version":1', version)));
   utimesSync(file('old'), 1000, 1000);
-  expect(await files.load('old', store)).toMatchObject({ restartPods: true, takenAtMs: 1_000_000 });
+  expect(await files.load('old', store)).toMatchObject({ restartPods, hasEmptyDirs: false, takenAtMs: 1_000_000 });
 });
 
 test('a removed checkpoint is gone, and the error lists the others', async () => {
@@ -56,7 +59,7 @@ test.each([
   ['is truncated', gzipSync(format1).subarray(0, -4), 'unexpected end of file'],
   ['is empty', Buffer.alloc(0), 'cannot be read'],
   ['is not compressed', Buffer.from(format1), 'incorrect header check'],
-  ['has a later format', gzipSync(format1.replace('"version":1', '"version":4')), 'format 4, which needs a later'],
+  ['has a later format', gzipSync(format1.replace('"version":1', '"version":5')), 'format 5, which needs a later'],
 ])('a file that %s is rejected, and does not affect the others', async (_, content, message) => {
   writeFileSync(file('damaged'), content);
   await expect(files.load('damaged', store)).rejects.toThrow(message);

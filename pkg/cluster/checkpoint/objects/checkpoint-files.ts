@@ -16,7 +16,7 @@ import { type CheckpointStorage, type SavedObjects, unknownCheckpointError } fro
 import type { ObjectStore, StoreEntry } from './object-store.ts';
 
 const formatName = 'coxswain-checkpoint';
-const formatVersion = 3;
+const formatVersion = 4;
 const extension = '.jsonl.gz';
 
 interface Header extends Omit<SavedObjects, 'entries'> {
@@ -25,7 +25,7 @@ interface Header extends Omit<SavedObjects, 'entries'> {
 }
 
 function* encodeLines({ entries, ...summary }: SavedObjects): Generator<string> {
-  const header: Header = { format: formatName, version: formatVersion, ...summary };
+  const header: Header = { ...summary, format: formatName, version: formatVersion };
   yield `${JSON.stringify(header)}\n`;
   for (const entry of entries.values()) yield `${JSON.stringify([entry.key, entry.encode().toString('base64')])}\n`;
 }
@@ -52,21 +52,27 @@ async function readHeader(file: string): Promise<Header> {
 }
 
 /**
- * Formats 1 and 2 lack the time, the image names, and all volumes but those of the default StorageClass. A rollback
- * leaves alone what a checkpoint has no record of. Format 1 kept only the containers that it had seen, and none of those
- * outlives an upgrade.
+ * A rollback leaves alone what a checkpoint has no record of. Format 3 lacks the containers' own files, the memory
+ * volumes and the node's other data. Formats 1 and 2 also lack the time, the image names, and all volumes but those of
+ * the default StorageClass. Format 1 kept the pods running.
  */
 async function upgradeHeader(header: Header, file: string): Promise<Header> {
-  if (header.version === formatVersion) return header;
-  if (header.version !== 1 && header.version !== 2) {
-    throw new Error(`it has format ${header.version}, which needs a later release of Coxswain`);
+  switch (header.version) {
+    case formatVersion:
+      return header;
+    case 3:
+      return { ...header, hasEmptyDirs: true };
+    case 2:
+    case 1:
+      return {
+        ...header,
+        restartPods: header.version === 2,
+        hasEmptyDirs: false,
+        takenAtMs: (await stat(file)).mtimeMs,
+      };
+    default:
+      throw new Error(`it has format ${header.version}, which needs a later release of Coxswain`);
   }
-  return {
-    ...header,
-    version: formatVersion,
-    restartPods: true,
-    takenAtMs: (await stat(file)).mtimeMs,
-  };
 }
 
 async function readObjects(file: string, store: Pick<ObjectStore, 'decode'>): Promise<SavedObjects> {

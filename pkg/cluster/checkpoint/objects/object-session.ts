@@ -15,14 +15,14 @@ import {
   type ObjectCalls,
   type PlanSummary,
   type StartSummary,
-  type VolumeDirectory,
+  type VolumeUse,
 } from '../contracts.ts';
 import type { CheckpointStorage, SavedObjects } from './checkpoint-storage.ts';
 import { withCurrentComponents } from './current-components.ts';
 import { isInDiscovery } from './discovery.ts';
 import { withoutElapsedTime } from './elapsed-time.ts';
 import { collections, type ObjectStore, type StoreChange, type StoreEntries } from './object-store.ts';
-import { planCheckpoint, volumeCollections } from './plan-checkpoint.ts';
+import { planCheckpoint } from './plan-checkpoint.ts';
 import { isRestarted, podsByUid, type PodsByUid, startingPods, uidsOf } from './plan-pods.ts';
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
 import { configuresItsNetwork, isAddOn } from './pod-roles.ts';
@@ -37,7 +37,7 @@ import {
   replicatedCollections,
   requireNoFailedPod,
 } from './readiness.ts';
-import { listVolumeDirectories } from './volume-directories.ts';
+import { describeVolumeUse } from './volume-directories.ts';
 
 export interface ObjectSessionDependencies {
   readonly store: ObjectStore;
@@ -75,7 +75,7 @@ export class ObjectSession implements ObjectCalls {
   }
 
   async planCheckpoint(restartPods: boolean): Promise<CheckpointPlan> {
-    return planCheckpoint(await this.#deps.store.read(volumeCollections), restartPods);
+    return planCheckpoint(await this.#deps.store.read(), restartPods);
   }
 
   async capture(): Promise<void> {
@@ -105,21 +105,20 @@ export class ObjectSession implements ObjectCalls {
     const saved = await checkpoints.load(name, store);
     const entries = await store.read(comparedCollections);
     requireSameCluster(saved, { nodes, storeFingerprint: store.fingerprint, entries });
-    const { restartPods, takenAtMs, volumesId, servedPorts } = saved;
+    const { restartPods, hasEmptyDirs, takenAtMs, volumesId, servedPorts } = saved;
     const hasOtherBuild = saved.build !== buildSuffix;
     const recorded = withoutElapsedTime(saved.entries, takenAtMs, clock.nowMs());
     const wanted = hasOtherBuild ? withCurrentComponents(recorded, await store.read()) : recorded;
     this.#selected = { ...saved, entries: wanted };
     this.#formerEntries = hasOtherBuild ? saved.entries : undefined;
-    return { restartPods, takenAtMs, volumesId, nodes, servedPorts };
+    this.#lastPlan = undefined;
+    return { restartPods, hasEmptyDirs, takenAtMs, volumesId, nodes, servedPorts };
   }
 
-  async listVolumes(): Promise<readonly VolumeDirectory[]> {
+  async listVolumes(): Promise<VolumeUse> {
     const { entries: saved, restartPods } = this.#checkpoint;
-    const live = await this.#deps.store.read([collections.pods, collections.volumes, collections.namespaces]);
-    // Only the labels of the checkpoint count.
-    const liveVolumes = listVolumeDirectories(live, restartPods).map((volume) => ({ ...volume, isExcluded: false }));
-    return [...liveVolumes, ...listVolumeDirectories(saved, restartPods)];
+    const live = await this.#deps.store.read([collections.pods, collections.volumes]);
+    return describeVolumeUse(saved, live, restartPods);
   }
 
   async plan(inspections: readonly NodeInspection[]): Promise<PlanSummary> {
@@ -225,6 +224,7 @@ export class ObjectSession implements ObjectCalls {
   }
 
   async describePods(uids: readonly string[]): Promise<readonly string[]> {
-    return uids.flatMap((uid) => this.#livePods.get(uid) ?? []).map((pod) => describeObject('pod', pod));
+    const savedPods = uids.length === 0 ? undefined : podsByUid(this.#checkpoint.entries);
+    return uids.map((uid) => describeObject('pod', must(savedPods?.get(uid), 'a starting pod is in the checkpoint')));
   }
 }

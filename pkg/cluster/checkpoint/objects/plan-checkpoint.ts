@@ -2,13 +2,10 @@
 import { isPodActive, isPodTerminal } from '../../../api/pod.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { CheckpointPlan } from '../contracts.ts';
-import { collections, type StoreEntries } from './object-store.ts';
+import type { StoreEntries } from './object-store.ts';
 import { isRestarted, podsByUid, uidsOf } from './plan-pods.ts';
 import { isAddOn, isNodePlugin } from './pod-roles.ts';
 import { listVolumeDirectories, requireVolumesOnNodes } from './volume-directories.ts';
-
-/** The collections that `planCheckpoint` reads. */
-export const volumeCollections = [collections.pods, collections.volumes, collections.claims, collections.namespaces];
 
 function hasEmptyDir({ spec }: Pod): boolean {
   return (spec.volumes ?? []).some(({ emptyDir }) => emptyDir !== undefined);

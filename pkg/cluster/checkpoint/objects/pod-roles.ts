@@ -2,7 +2,8 @@
 import type { Namespace, Pod, SecurityContext } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
-import { keepRunningLabel } from '../contracts.ts';
+import { keepRunningLabel } from '../../../kubelet/contracts/rollback-calls.ts';
+import type { ApiObject } from '../../../client/resource.ts';
 import { collections, type StoreEntries, typedObject } from './object-store.ts';
 
 const addOnNamespaces = ['kube-system', 'local-path-storage'];
@@ -25,12 +26,42 @@ export function isNodePlugin({ spec }: Pod): boolean {
   return hostPaths.some((path) => pluginDirectories.some((directory) => isAtOrBelow(path, directory)));
 }
 
-/** Whether a pod is exempt from restarts. Its own label overrides that of its namespace. */
+const ownerIndexes = new WeakMap<StoreEntries, ReadonlyMap<string, readonly string[]>>();
+
+/** Returns the keys by the name at their end, so that no other object has to be decoded. */
+function keysByName(entries: StoreEntries): ReadonlyMap<string, readonly string[]> {
+  const index = ownerIndexes.get(entries) ?? Map.groupBy(entries.keys(), (key) => key.slice(key.lastIndexOf('/') + 1));
+  ownerIndexes.set(entries, index);
+  return index;
+}
+
+function findController({ metadata }: ApiObject, entries: StoreEntries): ApiObject | undefined {
+  const reference = metadata.ownerReferences?.find(({ controller }) => controller === true);
+  if (reference === undefined) return undefined;
+  const namesakes = (keysByName(entries).get(reference.name) ?? []).map((key) =>
+    typedObject<ApiObject>(entries.get(key)),
+  );
+  return namesakes.find((object) => object?.metadata.uid === reference.uid);
+}
+
+/** Returns the value of the label on the pod, or on the nearest of the workloads that control it. */
+function workloadLabel(pod: Pod, entries: StoreEntries): string | undefined {
+  const visited = new Set<ApiObject>();
+  let object: ApiObject | undefined = pod;
+  while (object !== undefined && !visited.has(object)) {
+    const value = object.metadata.labels?.[keepRunningLabel];
+    if (value !== undefined) return value;
+    visited.add(object);
+    object = findController(object, entries);
+  }
+  return undefined;
+}
+
+/** Whether a pod is exempt from restarts. Its own label overrides that of its workload, and that of its namespace. */
 export function keepsRunning(pod: Pod, entries: StoreEntries, restartPods: boolean): boolean {
   if (!restartPods || isAddOn(pod)) return true;
-  const { labels, namespace: name } = pod.metadata;
-  const namespace = typedObject<Namespace>(entries.get(`${collections.namespaces}${name}`));
-  return (labels?.[keepRunningLabel] ?? namespace?.metadata.labels?.[keepRunningLabel]) === 'true';
+  const namespace = typedObject<Namespace>(entries.get(`${collections.namespaces}${pod.metadata.namespace}`));
+  return (workloadLabel(pod, entries) ?? namespace?.metadata.labels?.[keepRunningLabel]) === 'true';
 }
 
 function canConfigureNetwork({ privileged, capabilities }: SecurityContext = {}): boolean {

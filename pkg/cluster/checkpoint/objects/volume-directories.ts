@@ -1,10 +1,12 @@
 /** Lists the directories of the nodes that hold the user's data. */
 import { provisionedBy } from '../../../api/claim-directories.ts';
-import { isMirrorPod } from '../../../api/pod.ts';
+import { isMirrorPod, isPodActive } from '../../../api/pod.ts';
 import type { Persisted } from '../../../client/resource.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../generated/types/core-v1.ts';
-import { cannotSaveVolume, keepRunningLabel, type VolumeDirectory } from '../contracts.ts';
+import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../../../generated/types/core-v1.ts';
+import { keepRunningLabel } from '../../../kubelet/contracts/rollback-calls.ts';
+import { writableVolumes } from '../../../kubelet/contracts/writable-volumes.ts';
+import { cannotSaveVolume, type VolumeDirectory, type VolumeOwner, type VolumeUse } from '../contracts.ts';
 import { collections, objectsIn, type StoreEntries, typedObject } from './object-store.ts';
 import { keepsRunning } from './pod-roles.ts';
 import { claimKey, claimKeys, listMountedPaths, nodePath, normalizedPath } from './pod-volumes.ts';
@@ -42,29 +44,48 @@ function mustBeSaved(volume: PersistentVolume, entries: StoreEntries, restartPod
   return pods.length === 0 || !pods.every((pod) => keepsRunning(pod, entries, restartPods));
 }
 
+function podOwner({ metadata: { namespace = '', name = '' } }: Pod): VolumeOwner {
+  return { kind: 'Pod', namespace, name };
+}
+
+function remoteReason({ csi }: Pick<Volume, 'csi'> | PersistentVolume['spec']): string {
+  return csi === undefined ? 'its data is not on a node' : `the CSI driver ${csi.driver} has its data`;
+}
+
 export function requireVolumesOnNodes(entries: StoreEntries, restartPods: boolean): void {
   for (const volume of objectsIn<Persisted<PersistentVolume>>(entries, collections.volumes)) {
     const { csi, nfs } = volume.spec;
     if (nodePath(volume) !== undefined || (csi ?? nfs)?.readOnly === true) continue;
     if (!mustBeSaved(volume, entries, restartPods)) continue;
-    const reason = csi === undefined ? 'its data is not on a node' : `the CSI driver ${csi.driver} has its data`;
-    throw cannotSaveVolume(volume.metadata.name, reason);
+    throw cannotSaveVolume({ kind: 'PersistentVolume', name: volume.metadata.name }, remoteReason(volume.spec));
+  }
+  for (const pod of objectsIn<Pod>(entries, collections.pods).filter(isPodActive)) {
+    const remote = writableVolumes(pod).find(
+      ({ csi, nfs }) => (csi ?? nfs) !== undefined && (csi ?? nfs)?.readOnly !== true,
+    );
+    if (remote === undefined || isKept(pod, entries, restartPods)) continue;
+    throw cannotSaveVolume(podOwner(pod), `it can write to the volume ${remote.name}, and ${remoteReason(remote)}`);
   }
 }
 
-function writableHostPaths({ spec }: Pod): readonly string[] {
-  const mounts = [...(spec.initContainers ?? []), ...spec.containers].flatMap(({ volumeMounts = [] }) => volumeMounts);
-  return (spec.volumes ?? []).flatMap(({ name, hostPath }) => {
-    const isWritable = mounts.some((mount) => mount.name === name && mount.readOnly !== true);
-    return hostPath !== undefined && isWritable ? [normalizedPath(hostPath.path)] : [];
-  });
+function isKept(pod: Pod, entries: StoreEntries, restartPods: boolean): boolean {
+  return isMirrorPod(pod) || keepsRunning(pod, entries, restartPods);
 }
 
-export function listVolumeDirectories(entries: StoreEntries, restartPods: boolean): readonly VolumeDirectory[] {
+function writableHostPaths(pod: Pod): readonly string[] {
+  return writableVolumes(pod).flatMap(({ hostPath }) =>
+    hostPath === undefined ? [] : [normalizedPath(hostPath.path)],
+  );
+}
+
+function findPodsBelow(entries: StoreEntries): (path: string) => readonly string[] {
   const mounts = listMountedPaths(entries);
-  const podsUsing = (path: string): readonly string[] =>
-    mounts.filter((mount) => isAtOrBelow(mount.path, path)).map(({ uid }) => uid);
-  const persistent = objectsIn<PersistentVolume>(entries, collections.volumes).flatMap((volume): VolumeDirectory[] => {
+  return (path) => mounts.filter((mount) => isAtOrBelow(mount.path, path)).map(({ uid }) => uid);
+}
+
+function listPersistentDirectories(entries: StoreEntries, restartPods: boolean): readonly VolumeDirectory[] {
+  const podsUsing = findPodsBelow(entries);
+  return objectsIn<PersistentVolume>(entries, collections.volumes).flatMap((volume): VolumeDirectory[] => {
     const path = nodePath(volume);
     if (path === undefined) return [];
     return [
@@ -74,12 +95,67 @@ export function listVolumeDirectories(entries: StoreEntries, restartPods: boolea
         provisionedAtMs: provisioningTimeMs(volume, path),
         pods: podsUsing(path),
         isExcluded: hasLabel(volume, entries),
-        requiredBy: mustBeSaved(volume, entries, restartPods) ? volume.metadata.name : undefined,
+        requiredBy: mustBeSaved(volume, entries, restartPods)
+          ? { kind: 'PersistentVolume', name: String(volume.metadata.name) }
+          : undefined,
       },
     ];
   });
-  const hostPaths = objectsIn<Pod>(entries, collections.pods)
-    .filter((pod) => !isMirrorPod(pod) && !keepsRunning(pod, entries, restartPods))
-    .flatMap(writableHostPaths);
-  return [...persistent, ...[...new Set(hostPaths)].map((path) => ({ path, pods: podsUsing(path) }))];
+}
+
+function listHostPaths(entries: StoreEntries, restartPods: boolean): readonly VolumeDirectory[] {
+  const podsUsing = findPodsBelow(entries);
+  const persistentPaths = objectsIn<PersistentVolume>(entries, collections.volumes).flatMap(
+    (each) => nodePath(each) ?? [],
+  );
+  const writers = new Map<string, Pod>();
+  const keptPaths = new Set<string>();
+  for (const pod of objectsIn<Pod>(entries, collections.pods)) {
+    for (const path of writableHostPaths(pod)) {
+      // The rule of a PersistentVolume applies to all that is in it.
+      if (persistentPaths.some((directory) => isAtOrBelow(path, directory))) continue;
+      if (isKept(pod, entries, restartPods)) keptPaths.add(path);
+      else if (isPodActive(pod) || !writers.has(path)) writers.set(path, pod);
+    }
+  }
+  return [
+    ...[...writers].map(([path, pod]) => ({
+      path,
+      pods: podsUsing(path),
+      requiredBy: isPodActive(pod) ? podOwner(pod) : undefined,
+    })),
+    ...[...keptPaths].filter((path) => !writers.has(path)).map((path) => ({ path, pods: [], isExcluded: true })),
+  ];
+}
+
+export function listVolumeDirectories(entries: StoreEntries, restartPods: boolean): readonly VolumeDirectory[] {
+  return [...listPersistentDirectories(entries, restartPods), ...listHostPaths(entries, restartPods)];
+}
+
+/** Returns the volumes that were bound after the checkpoint, to a claim that had the label. */
+export function listLateExemptVolumes(saved: StoreEntries, live: StoreEntries): readonly PersistentVolume[] {
+  return objectsIn<PersistentVolume>(live, collections.volumes).filter((volume) => {
+    const claim = typedObject<PersistentVolumeClaim>(saved.get(collections.claims + claimKey(volume)));
+    return claim !== undefined && isPendingAndExempt(claim) && claim.metadata.uid === volume.spec.claimRef?.uid;
+  });
+}
+
+export function isPendingAndExempt({ metadata, status }: PersistentVolumeClaim): boolean {
+  return metadata.labels?.[keepRunningLabel] === 'true' && status?.phase !== 'Bound';
+}
+
+/** Only the labels of the checkpoint count. `live` needs only the pods and the PersistentVolumes. */
+export function describeVolumeUse(saved: StoreEntries, live: StoreEntries, restartPods: boolean): VolumeUse {
+  const exemptPaths = listLateExemptVolumes(saved, live).flatMap((volume) => nodePath(volume) ?? []);
+  const volumes = [
+    ...listPersistentDirectories(live, restartPods).map((volume) => ({ ...volume, isExcluded: false })),
+    ...listHostPaths(live, restartPods).filter(({ isExcluded }) => isExcluded !== true),
+    ...listVolumeDirectories(saved, restartPods),
+    ...exemptPaths.map((path) => ({ path, pods: [], isExcluded: true })),
+  ];
+  const keptPods = objectsIn<Pod>(saved, collections.pods).filter((pod) => keepsRunning(pod, saved, restartPods));
+  const keptUids = new Set(keptPods.map(({ metadata }) => metadata.uid));
+  // A claim of the checkpoint may have got its volume only later.
+  const mounts = [saved, live].flatMap(listMountedPaths).filter(({ uid }) => keptUids.has(uid));
+  return { volumes, keptMounts: [...new Set(mounts.map(({ path }) => path))] };
 }

@@ -1,12 +1,13 @@
 import { isMirrorPod } from '../../../api/pod.ts';
 import type { Persisted } from '../../../client/resource.ts';
 import type { Lease } from '../../../generated/types/coordination-v1.ts';
-import type { Endpoints, Node, Pod, Service } from '../../../generated/types/core-v1.ts';
+import type { Endpoints, Node, PersistentVolumeClaim, Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import { LeaseHolders } from './lease-holders.ts';
 import { restoredEndpoints, restoredEndpointSlice, restoredNode, restoredPod } from './live-fields.ts';
 import { collections, edit, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
 import type { PlanInput, PodPlan } from './plan-pods.ts';
+import { isPendingAndExempt, listLateExemptVolumes } from './volume-directories.ts';
 
 /** The keys with which API servers announce themselves. */
 const apiServerKeys = [
@@ -17,6 +18,18 @@ const apiServerKeys = [
 
 const systemAccounts = 'serviceaccounts/kube-system/';
 
+/** A claim that had the label, and no volume yet, keeps the one that it has got since. */
+function restoredClaim(saved: StoreEntry | undefined, live: StoreEntry | undefined): StoreEntry | undefined {
+  const liveClaim = typedObject<PersistentVolumeClaim>(live);
+  return edit<PersistentVolumeClaim>(saved, (claim) => {
+    if (liveClaim === undefined || liveClaim.metadata.uid !== claim.metadata.uid || !isPendingAndExempt(claim))
+      return claim;
+    // The annotations say which node has been chosen, and that the binding is complete.
+    const { annotations, managedFields } = liveClaim.metadata;
+    return { ...liveClaim, metadata: { ...claim.metadata, annotations, managedFields } };
+  });
+}
+
 /** Says what each key must hold after a pass of a rollback. The returning pods are absent until the end. */
 export class WantedObjects {
   readonly #saved: StoreEntries;
@@ -24,12 +37,15 @@ export class WantedObjects {
   readonly #pods: PodPlan;
   readonly #nodes: readonly string[];
   readonly #leaseHolders: LeaseHolders;
+  readonly #exemptVolumeKeys: ReadonlySet<string>;
   constructor({ saved, live, inspections }: PlanInput, pods: PodPlan, nowMs: number) {
     this.#saved = saved;
     this.#live = live;
     this.#pods = pods;
     this.#nodes = inspections.map(({ node }) => node);
     this.#leaseHolders = new LeaseHolders(pods, this.#nodes, nowMs);
+    const exemptVolumes = listLateExemptVolumes(saved, live);
+    this.#exemptVolumeKeys = new Set(exemptVolumes.map(({ metadata }) => `${collections.volumes}${metadata.name}`));
   }
 
   get(key: string): StoreEntry | undefined {
@@ -37,6 +53,8 @@ export class WantedObjects {
     const live = this.#live.get(key);
     if (apiServerKeys.some((pattern) => pattern.test(key))) return live;
     if (this.#isControllerAccount(key)) return live ?? saved;
+    if (this.#exemptVolumeKeys.has(key)) return live;
+    if (key.startsWith(collections.claims)) return restoredClaim(saved, live);
     if (key.startsWith(collections.pods)) return this.#pod(saved, live);
     if (key.startsWith(collections.nodes)) return this.#node(saved, live);
     if (key.startsWith(collections.leases)) return this.#lease(saved, live);
