@@ -103,6 +103,8 @@ async function measureCoxswain(recorder: Recorder, coxswain: CoxswainCommand): P
     if (Object.keys(selected).length === 0 && !isTimed) continue;
     await recorder.guarded(rowId ?? 'create/', 'a new cluster and its first pods', async () => {
       await (isTimed ? recorder.step(rowId, 'a new cluster', () => create(...flags)) : create(...flags));
+      // A cluster that is not offline uses a built-in image only after it was loaded.
+      if (flags === outboundFlags) await coxswain.run('image', 'tag', '--name=bench', 'busybox', 'busybox');
       await runGroups(new Rig(recorder, kubeconfig, coxswain), selected, needsServer);
     });
     await coxswain.deleteAll();

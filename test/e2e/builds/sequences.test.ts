@@ -46,8 +46,10 @@ async function observedVersions(pod: string): Promise<ReadonlyMap<string, string
 }
 
 test(`${steps} steps of seed ${seed}`, async () => {
-  const context = developer.project({ Dockerfile: 'FROM busybox\nCOPY version /' });
-  await developer.shell(`cp -r ${context} context`);
+  // The cluster is not offline, so it has no base image. The node's BusyBox is static.
+  const context = developer.project({ Dockerfile: 'FROM scratch\nCOPY bin /bin\nCOPY version /' });
+  await developer.shell(`cp -r ${context} context; mkdir context/bin; cd context/bin
+    coxswain shell m-k8s -- cat /usr/bin/busybox > sh < /dev/null; chmod 755 sh; ln -s sh cat`);
   const model = new NameModel(new SeededRandom(seed));
   const history: string[] = [];
   for (let step = 1; step <= steps; step++) {

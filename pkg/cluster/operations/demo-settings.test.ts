@@ -1,0 +1,50 @@
+import { replaceExports } from '../../base/testing/simulated-host/simulated-host.ts';
+import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+
+const host = { digest: undefined as string | undefined, hasIdMapTools: true, lookups: 0 };
+replaceExports('images/outbound/registry-digest', {
+  resolveTag: async () => {
+    host.lookups++;
+    return host.digest;
+  },
+});
+replaceExports('host/user-namespace', {
+  isRoot: () => false,
+  hasIdMapTools: () => host.hasIdMapTools,
+  subordinateRanges: () => ({}),
+});
+
+let lines: string[] = [];
+beforeEach(() => {
+  Object.assign(host, { digest: `sha256:${'0'.repeat(64)}`, hasIdMapTools: true, lookups: 0 });
+  lines = [];
+});
+
+async function settings(spec: ClusterSpec, env = {}): Promise<ClusterSpec> {
+  const { demoSettings } = await import('./demo-settings.ts');
+  return demoSettings(spec, { env, print: (line) => lines.push(line) });
+}
+
+test('a host with a registry and subordinate IDs gets no substitute', async () => {
+  expect(await settings({})).toEqual({});
+  expect(lines).toEqual([]);
+});
+
+test('without a registry the cluster is offline, unless the user has ruled that out', async () => {
+  host.digest = undefined;
+  expect(await settings({})).toEqual({ offline: true });
+  expect(lines).toEqual([expect.stringContaining('--offline')]);
+  expect(await settings({ offline: false })).toEqual({ offline: false });
+});
+
+test('without subordinate IDs, the official nginx runs as root', async () => {
+  host.hasIdMapTools = false;
+  expect(await settings({})).toEqual({ extraArgs: [{ component: 'kubelet', name: 'substitute-root', value: 'true' }] });
+  expect(lines[0]).toContain('--substitute-root');
+});
+
+test('an offline demo asks no registry', async () => {
+  expect(await settings({}, { COXSWAIN_OFFLINE: '1' })).toEqual({});
+  expect(await settings({ offline: true })).toEqual({ offline: true });
+  expect(host.lookups).toBe(0);
+});
