@@ -1,6 +1,6 @@
 /** The demo must work on any host, so its new cluster gets the substitutes that other clusters get only on request. */
 import { isOfflineEnvironment } from '../../cluster-model/config/cluster-settings.ts';
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { type ClusterSpec, hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { hasIdMapTools, isRoot, subordinateRanges } from '../../host/user-namespace.ts';
 import { isDigest } from '../../images/oci/oci.ts';
@@ -26,7 +26,8 @@ function lacksSubordinateIds(): boolean {
 
 /** Adds what the demo needs on this host to the user's settings, and says so. */
 export async function demoSettings(spec: ClusterSpec, { env, print }: DemoSettingsHost): Promise<ClusterSpec> {
-  if (spec.driver === 'vagrant' || (spec.offline ?? isOfflineEnvironment(env))) return spec;
+  if (spec.driver !== undefined && !hasSetting(spec, 'offline')) return spec;
+  if (spec.offline ?? isOfflineEnvironment(env)) return spec;
   if (spec.offline === undefined && !(await canPullDemoImage(spec, env))) {
     print("This host cannot pull nginx, so the demo's cluster gets --offline and uses the built-in image.");
     return { ...spec, offline: true };

@@ -93,7 +93,7 @@ test('the status line for an absent tag or digest lists the images and gives adv
   expect(pinned.statusText).toMatch(/^image redis@sha256:0+ is not in this cluster, which has app, busybox, /);
 });
 
-test('containerd is redirected to the registry of a missing or built-in image, whose error it then reports', async () => {
+test('containerd is redirected to the registry of a missing or built-in image, and reports its error', async () => {
   const other = await freePort();
   const layout = path.join(directory, 'here');
   const served = layoutRegistry(layout, { host: '127.0.0.1', port: other }, { isOnline: true }).run(stop.signal);

@@ -1,5 +1,5 @@
-// Java, Go, Node.js and many servers size themselves by the files in /sys/fs/cgroup. A container without a cgroup of its
-// own would find the host's values there, so the kubelet covers these files with the container's values.
+// Java, Go, Node.js and many servers size themselves by the files in /sys/fs/cgroup. A container without a cgroup of
+// its own would find the host's values there, so the kubelet covers these files with the container's values.
 import {
   chmodSync,
   closeSync,

@@ -80,7 +80,8 @@ interface Figures extends CgroupUsage {
 
 /**
  * Stands in for cgroups on a node that cannot create any (cgroupsPerQOS: false). It measures usage by adding up
- * processes and their files in memory, without the page cache. It enforces nothing, and leaves memory limits to `MemoryLimiter`.
+ * processes and their files in memory, without the page cache. It enforces nothing, and leaves memory limits to
+ * `MemoryLimiter`.
  */
 export class ProcessGroups implements ManagedCgroups {
   readonly present = true;

@@ -31,7 +31,7 @@ function borrowsMemory(proc: string, pid: number): boolean {
   return mayWait && ['VmSize', 'RssFile'].every((name) => figure(status, name) === figure(parent, name));
 }
 
-/** Returns how much the process may have added to files in memory: by writes, also of reaped children, or by mappings. */
+/** Returns how much the process and its reaped children may have added to files in memory, by writes or mappings. */
 export function writtenBytes(proc: string, pid: number): number {
   const io = attempt(() => readFileSync(`${proc}/${pid}/io`, 'utf8')) ?? '';
   return figure(io, 'wchar') + sumBytes(readStatus(proc, pid), ['RssShmem']);

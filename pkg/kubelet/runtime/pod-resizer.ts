@@ -123,7 +123,7 @@ export class PodResizer {
     }
     const stats = shrinking.length === 0 ? [] : await this.#deps.cri.listContainerStats({ [podUidLabel]: podUid(pod) });
     for (const { container, id, to } of shrinking) {
-      // Without cgroups, the runtime reports the host's usage. But only it can measure a container in a virtual machine.
+      // Without cgroups, the runtime reports the host's usage. But only it can measure a container in a VM.
       const used =
         (await this.#deps.cgroups.usage(pod, id).catch(() => undefined))?.memoryBytes ??
         stats.find(({ containerId }) => containerId === id)?.usageBytes;
