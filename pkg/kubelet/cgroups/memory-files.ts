@@ -2,10 +2,19 @@
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
-import type { ContainerProcesses, ProcessPaths } from './process-groups.ts';
 import { writtenBytes } from './process-memory.ts';
 
 const tmpfsType = 0x01021994;
+
+type Directories = Readonly<Record<'proc' | 'tasks' | 'sandboxes' | 'pods', string>>;
+
+interface MeasuredContainer {
+  readonly id: string;
+  readonly podUid: string;
+  /** Empty for a sandbox. */
+  readonly name: string;
+  readonly pids: readonly number[];
+}
 
 export interface MemoryFileUsage {
   /** The device numbers of the pod's file systems that hold any files. */
@@ -53,18 +62,18 @@ function chargesAfter(last: Sample, totalBytes: number, written: Sample['written
 
 /** Measures the files that pods keep in memory, on a node without cgroups. */
 export class MemoryFiles {
-  readonly #paths: ProcessPaths;
+  readonly #paths: Directories;
   /** The containers that started before this kubelet. What they have written until now has no known time. */
   readonly #inherited: ReadonlySet<string>;
   /** By pod UID. */
   readonly #samples = new Map<string, Sample>();
-  constructor(paths: ProcessPaths) {
+  constructor(paths: Directories) {
     this.#paths = paths;
     this.#inherited = new Set(attempt(() => readdirSync(paths.tasks)));
   }
 
   /** `containers` are all running containers of the pod, with its sandbox. */
-  measure(podUid: string, containers: readonly ContainerProcesses[]): MemoryFileUsage {
+  measure(podUid: string, containers: readonly MeasuredContainer[]): MemoryFileUsage {
     const fileSystems = this.#directories(podUid, containers).flatMap(
       (directory) => attempt(() => measureTmpfs(directory), 'ENOENT') ?? [],
     );
@@ -85,14 +94,14 @@ export class MemoryFiles {
   }
 
   /** Forgets the pods that have none of these containers. */
-  keepOnly(containers: readonly ContainerProcesses[]): void {
+  keepOnly(containers: readonly MeasuredContainer[]): void {
     const running = new Set(containers.map(({ podUid }) => podUid));
     for (const uid of this.#samples.keys()) {
       if (!running.has(uid)) this.#samples.delete(uid);
     }
   }
 
-  #directories(podUid: string, containers: readonly ContainerProcesses[]): readonly string[] {
+  #directories(podUid: string, containers: readonly MeasuredContainer[]): readonly string[] {
     const { sandboxes, pods } = this.#paths;
     const emptyDirs = path.join(pods, podUid, 'volumes', 'kubernetes.io~empty-dir');
     return [
