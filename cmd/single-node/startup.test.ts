@@ -120,9 +120,6 @@ replaceParts({
   'snapshot/node/relocate-objects': { requireServiceRanges: {} },
   'snapshot/node/save-node': { saveNode: {} },
 });
-replaceExports('images/outbound/reachability', {
-  Reachability: recordingPart('Reachability', { check: () => false }),
-});
 replaceExports('base/lifecycle', {
   async runServices(services: readonly { readonly name?: string }[]) {
     for (const { name } of services) if (name !== undefined) host.record(`run ${name}`);

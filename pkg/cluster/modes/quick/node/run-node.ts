@@ -31,7 +31,7 @@ import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, extraHostEntries } from './dns.ts';
 import { mountPoints } from '../../../../host/mount-points.ts';
 import { LocalImages } from './local-images.ts';
-import { nodeRegistry, type NodeRegistry } from './node-registry.ts';
+import { nodeRegistry } from './node-registry.ts';
 import { grantNodeNetwork, nodeKubeconfig, readExistingCa, splitKubeconfig } from './node-credentials.ts';
 import { waitForExpected } from '../../../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../../../snapshot/node/state-writer.ts';
@@ -112,16 +112,16 @@ async function prepareHostServices(
   { isContainer, controlAddress, balancerAddresses }: FirstNodeOptions,
   images: LocalImages,
   deps: ClientDependencies,
-): Promise<{ readonly services: readonly Runnable[]; readonly registry?: NodeRegistry }> {
+): Promise<readonly Runnable[]> {
   const hasDriver = !isContainer && typeof controlAddress === 'string';
-  if (hasDriver) return { services: [] };
+  if (hasDriver) return [];
   const registry = nodeRegistry(images.places);
   await images.openLayout();
-  const services = [registry.service, images.collector(deps)];
+  const services = [registry, images.collector(deps)];
   if (isContainer && balancerAddresses !== undefined) {
     services.push(containerPortForwarder(internalKubeconfig, nodeAddress(), deps));
   }
-  return { services, registry };
+  return services;
 }
 
 async function startWithInternals(
@@ -223,7 +223,7 @@ export async function runFirstNode(
   const states = new SnapshotStore({ ...internals, nodeName, client, clock, images: images.checkpoints });
   const running = [
     runServices([states.agent], signal),
-    ...hostServices.services.map((service) => runServices([service], signal)),
+    ...hostServices.map((service) => runServices([service], signal)),
     // The host reads admin.conf as soon as the control server listens.
     adminConf.then(() =>
       runServices(
@@ -264,7 +264,6 @@ export async function runFirstNode(
           pods: { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') },
         }),
     });
-    await hostServices.registry?.warnIfHubIsUnreachable();
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all([...running, runServices([ingressInstaller(client, deps)], signal)]);
   } finally {
