@@ -12,6 +12,14 @@ async function removeUnusedCopies(agents: ClusterAgents): Promise<void> {
   await agents.images.removeExcept(volumesIds);
 }
 
+/** The pods still need their files from it, so the next checkpoint removes those. */
+async function discardUnlessCommitted(agents: ClusterAgents, volumesId: string): Promise<void> {
+  const volumesIds = await agents.objects.listVolumesIds();
+  if (volumesIds.includes(volumesId)) return;
+  await onAllNodes(agents, (node) => node.discardCopies(volumesId));
+  await agents.images.removeExcept(volumesIds);
+}
+
 async function requireOwnVolumes(agents: ClusterAgents, { volumes }: CheckpointPlan): Promise<void> {
   if (volumes.length === 0) return;
   await onAllNodes(agents, async (node, name) => {
@@ -50,7 +58,7 @@ async function captureState(agents: ClusterAgents, volumesId: string, plan: Chec
     );
   } catch (err) {
     // The partial copy may have filled the disk, to which the pods are about to write again.
-    await onAllNodes(agents, (node) => node.discardCopies(volumesId));
+    await discardUnlessCommitted(agents, volumesId);
     throw err;
   } finally {
     await onAllNodes(agents, (node) => node.resumePods());
@@ -70,8 +78,8 @@ async function saveCheckpoint(agents: ClusterAgents, name: string, options: Chec
     plan = await shutDownPods(agents, volumesId, restartPods);
   }
   progress('copying objects and volumes');
+  await captureState(agents, volumesId, plan);
   try {
-    await captureState(agents, volumesId, plan);
     await onAllNodes(agents, (node) => node.syncVolumes(volumesId));
     await agents.objects.commit(name, {
       restartPods,
@@ -81,7 +89,7 @@ async function saveCheckpoint(agents: ClusterAgents, name: string, options: Chec
       servedPorts: Object.fromEntries(portsByNode.flatMap((ports) => Object.entries(ports))),
     });
   } catch (err) {
-    await agents.images.removeExcept(await agents.objects.listVolumesIds());
+    await discardUnlessCommitted(agents, volumesId);
     throw err;
   }
   await removeUnusedCopies(agents);
