@@ -26,7 +26,7 @@ import { optionRows as proxyOptions, withFlags } from '../kube-proxy/options.ts'
 import { optionRows as schedulerOptions } from '../kube-scheduler/options.ts';
 import { nodeLabels } from '../kubelet/flag-values.ts';
 import { kubeletOptions } from '../kubelet/options.ts';
-import { fieldsOutsideLimits, settingsWithFlags } from '../kubelet/settings.ts';
+import { settingsWithFlags } from '../kubelet/settings.ts';
 import { checkQuickArgs } from '../single-node/component-args.ts';
 import { impliedApiserverArgs, optionsOfArgs } from './component-options.ts';
 import { checkFlagFileContents } from './check-flag-files.ts';
@@ -92,10 +92,7 @@ function checkManager(options: Options): void {
 function checkKubelet(options: Options, spec: ClusterSpec): readonly string[] {
   const fields = { ...sharedDiskSettings, ...patchedFields(spec, 'KubeletConfiguration') };
   nodeLabels(options);
-  const { warnings } = settingsWithFlags(options, fields);
-  const [problem] = fieldsOutsideLimits(fields);
-  if (problem !== undefined) throw new OptionError(problem);
-  return warnings;
+  return settingsWithFlags(options, fields).warnings;
 }
 
 function checkProxy(options: Options, spec: ClusterSpec): readonly string[] {

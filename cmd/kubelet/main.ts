@@ -75,7 +75,7 @@ import { SystemMounter } from '../../pkg/kubelet/volumes/mounts.ts';
 import type { KubeletDeps } from '../../pkg/kubelet/work/kubelet-deps.ts';
 import { nodeLabels } from './flag-values.ts';
 import { kubeletOptions } from './options.ts';
-import { fieldsOutsideLimits, settingsOfNode } from './settings.ts';
+import { settingsWithFlags } from './settings.ts';
 
 /** The upstream location, regardless of where the logs themselves are stored. */
 const logLinksDir = '/var/log/containers';
@@ -216,9 +216,8 @@ function readSettings(options: Options, logger: Logger): KubeletSettings {
   const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
   if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
   const defaults = existsSync(localNodeDirectory) ? sharedKernelSettings : {};
-  const { settings, warnings } = settingsOfNode(options, { ...defaults, ...fields });
-  for (const warning of [...ofFlags, ...warnings, ...fieldsOutsideLimits(fields)])
-    logger.warn({ warning }, 'configuration');
+  const { settings, warnings } = settingsWithFlags(options, { ...defaults, ...fields });
+  for (const warning of [...ofFlags, ...warnings]) logger.warn({ warning }, 'configuration');
   return settings;
 }
 

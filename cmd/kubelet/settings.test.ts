@@ -7,7 +7,7 @@ import { recordedFlags } from '../../test/support/upstream-flags.ts';
 import { fieldFlags } from './field-flags.ts';
 import { nodeLabels } from './flag-values.ts';
 import { kubeletOptions } from './options.ts';
-import { settingsOfNode, settingsWithFlags, type CheckedSettings } from './settings.ts';
+import { settingsWithFlags, type CheckedSettings } from './settings.ts';
 
 function read(line: string, file: JsonObject = {}): CheckedSettings {
   const options = parseOptions(kubeletOptions, line.split(' '));
@@ -22,14 +22,10 @@ test('a boolean flag needs no value, even before another flag', () => {
   expect(read('--fail-swap-on=false').settings.failSwapOn).toBe(false);
 });
 
-test('a misspelled gate is an error, but only a warning in the file of an existing node', () => {
-  const file = { featureGates: { MemoryQOS: true } };
-  expect(() => read('', file)).toThrow('unrecognized feature gate: MemoryQOS');
-  expect(settingsOfNode(parseOptions(kubeletOptions, []), file).warnings).toEqual([
-    expect.stringContaining('MemoryQOS'),
-  ]);
-  const withFlag = parseOptions(kubeletOptions, ['--feature-gates=MemoryQOS=true']);
-  expect(() => settingsOfNode(withFlag, file)).toThrow('unrecognized feature gate: MemoryQOS');
+test('a misspelled gate or a value outside its limits is an error in the file too', () => {
+  expect(() => read('', { featureGates: { MemoryQOS: true } })).toThrow('unrecognized feature gate: MemoryQOS');
+  expect(() => read('', { containerLogMaxFiles: 1 })).toThrow('containerLogMaxFiles: 1 must be at least 2');
+  expect(() => read('--container-log-max-files=3', { containerLogMaxFiles: 1 })).not.toThrow();
 });
 
 test('every flag names a field, and has a description if that field has an effect', () => {

@@ -1,9 +1,7 @@
 import { configDefaults } from '../../pkg/api/componentconfig/kubelet-defaults.ts';
 import { limitErrors } from '../../pkg/api/componentconfig/kubelet-limits.ts';
-import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
-import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { KubeletError } from '../../pkg/kubelet/contracts/kubelet-error.ts';
 import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts';
@@ -41,12 +39,11 @@ export interface CheckedSettings {
 }
 
 /** Applies the flags on top of the fields of the configuration files. Throws OptionError. */
-export function settingsWithFlags(
-  options: Options,
-  ofFile: JsonObject,
-  version: KubernetesVersion = emulatedVersion(options),
-): CheckedSettings {
+export function settingsWithFlags(options: Options, ofFile: JsonObject): CheckedSettings {
+  const version = emulatedVersion(options);
   const ofFlags = fieldsOfFlags(options, ofFile);
+  const [limitError] = limitErrors({ ...ofFile, ...ofFlags }).values();
+  if (limitError !== undefined) throw new OptionError(`invalid kubelet configuration: ${limitError}`);
   const nameOf = (field: string): string => {
     const flag = fieldFlags.find(([name, , path]) => path === field && options.has(name));
     return flag === undefined ? field : `--${flag[0]}`;
@@ -63,23 +60,4 @@ export function settingsWithFlags(
     const named = (field: string): string => (nameOf(field) === field ? field : `${field} (${nameOf(field)})`);
     throw new OptionError(cause.message.replace(/(?<=^invalid kubelet configuration: )[\w.]+/, named), { cause });
   }
-}
-
-/** Like `settingsWithFlags`, for the files on a node, which can have gates that 2.2.0 ignored. */
-export function settingsOfNode(options: Options, ofFile: JsonObject): CheckedSettings {
-  const { featureGates } = ofFile;
-  if (!isJsonObject(featureGates)) return settingsWithFlags(options, ofFile);
-  const version = emulatedVersion(options);
-  const { gates, warnings: ofGates } = readStoredGates(Object.entries(featureGates), 'kubelet', version);
-  const withKnownGates = { ...ofFile, featureGates: Object.fromEntries(gates) };
-  const { settings, warnings } = settingsWithFlags(options, withKnownGates, version);
-  return { settings, warnings: [...ofGates, ...warnings] };
-}
-
-/**
- * Returns the fields of a valid file that are outside upstream's limits. The kubelet only warns about them, because
- * existing clusters may have such values. Zero and empty values stand for the default.
- */
-export function fieldsOutsideLimits(ofFile: JsonObject): readonly string[] {
-  return [...limitErrors(ofFile).values()];
 }

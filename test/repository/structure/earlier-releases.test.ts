@@ -21,7 +21,6 @@ const readers = {
     'pkg/cluster/drivers/docker/engine-objects.ts',
     'pkg/cluster/drivers/docker/image-names.ts',
   ],
-  'settings on a node': ['cmd/kubelet/settings.ts', 'pkg/api/features/stored-gates.ts'],
   "etcd's data": ['pkg/etcd/server/', 'pkg/etcd/wal/', 'pkg/etcd/wire/codec.ts'],
   objects: ['pkg/addons/cloud/service-controller.ts', 'pkg/controller/history/revision-data.ts'],
   'the state of a node, whose pods keep running through "kubeadm upgrade"': [
