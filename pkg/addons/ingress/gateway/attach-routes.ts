@@ -6,8 +6,15 @@ import type { TlsPolicies } from './backend-tls.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import { admits, type CheckedListener } from './listeners.ts';
 import { errorFinding, routeErrors } from './route-errors.ts';
-import { routesOf, type AnyRoute } from './route-rules.ts';
-import { gatewayGroup, type Gateway, type ParentReference, type ParentStatus, type ReferenceGrant } from './types.ts';
+import { routesOf } from './route-rules.ts';
+import {
+  gatewayGroup,
+  type AnyRoute,
+  type Gateway,
+  type ParentReference,
+  type ParentStatus,
+  type ReferenceGrant,
+} from './types.ts';
 
 export const gatewayControllerName = 'coxswain.io/gateway-controller';
 

@@ -13,9 +13,8 @@ import { frontendsOf } from './gateway-frontends.ts';
 import { gatewayProblems, policyProblems } from './gateway-problems.ts';
 import { checkListeners, isHttp, rejectionOf, terminatesTls, type CheckedListener } from './listeners.ts';
 import { policyStatus, servicesOf } from './policy-status.ts';
-import type { AnyRoute } from './route-rules.ts';
 import { supportedFeatures } from './supported-features.ts';
-import type { BackendTlsPolicy, Gateway, GatewayClass, ReferenceGrant, RouteStatus } from './types.ts';
+import type { AnyRoute, BackendTlsPolicy, Gateway, GatewayClass, ReferenceGrant, RouteStatus } from './types.ts';
 
 export interface GatewayObjects {
   readonly classes: readonly GatewayClass[];

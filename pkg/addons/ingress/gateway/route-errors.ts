@@ -4,8 +4,7 @@ import { isPattern } from '../haproxy/patterns.ts';
 import { hasBackoff, retryError } from './attempts.ts';
 import type { Finding } from './conditions.ts';
 import { grpcRouteSchema, httpRouteSchema, portRouteSchema, tlsRouteSchema } from './crds/route-schemas.ts';
-import type { AnyRoute } from './route-rules.ts';
-import type { HttpMatch, RouteRule } from './types.ts';
+import type { AnyRoute, HttpMatch, RouteRule } from './types.ts';
 import { unknownFields, unsupportedText } from './unknown-fields.ts';
 
 export interface RouteErrors {

@@ -9,6 +9,7 @@ import { invalidPattern, type RouteErrors } from './route-errors.ts';
 import { isHttp, terminatesTls } from './listeners.ts';
 import {
   grpcRoutes,
+  type AnyRoute,
   type GrpcMatch,
   type GrpcRoute,
   type HttpMatch,
@@ -17,13 +18,6 @@ import {
   type RouteRule,
   type StreamRoute,
 } from './types.ts';
-
-/** A route of any kind, in the form of an HTTPRoute. */
-export interface AnyRoute {
-  readonly resource: Resource;
-  readonly object: HttpRoute | GrpcRoute | StreamRoute;
-  readonly rules: readonly RouteRule[];
-}
 
 /** A rule of a TLSRoute or TCPRoute is a rule without matches and filters. */
 export function routeOf(resource: Resource, object: HttpRoute | StreamRoute): AnyRoute {

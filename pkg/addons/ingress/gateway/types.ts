@@ -191,6 +191,13 @@ export interface StreamRoute extends ApiObject {
   readonly status?: RouteStatus;
 }
 
+/** A route of any kind, in the form of an HTTPRoute. */
+export interface AnyRoute {
+  readonly resource: Resource;
+  readonly object: HttpRoute | GrpcRoute | StreamRoute;
+  readonly rules: readonly RouteRule[];
+}
+
 export interface RouteStatus {
   readonly parents?: readonly ParentStatus[];
 }
