@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
@@ -109,14 +110,26 @@ const openTab = (page: Page, name: string): Promise<void> => page.locator('.tabs
 const drawerText = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator('.drawer-body').getByText(text).first().waitFor();
 
-async function saveAndOpenRecording(page: Page): Promise<void> {
+/** Returns the recording's text. */
+async function saveAndOpenRecording(page: Page): Promise<string> {
   // Chromium logs a warning for each watch that is closed while it connects.
   await page.getByText('Loading history').waitFor({ state: 'detached' });
   const download = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save a recording' }).click();
-  await page.locator('input[type=file]').setInputFiles(await (await download).path());
+  const file = await (await download).path();
+  await page.locator('input[type=file]').setInputFiles(file);
   await page.locator('.recorded').waitFor();
+  return gunzipSync(readFileSync(file)).toString();
 }
+
+test("a saved recording hides a Secret's value that a program has copied", async () => {
+  await kubectl('annotate namespace shop last-login=tried:hunter2');
+  const page = await open();
+  await page.locator('.problem-link').waitFor();
+  const recording = await saveAndOpenRecording(page);
+  expect(recording).toMatch(/tried:\*\*\*\d/);
+  expect(recording).not.toContain('hunter2');
+});
 
 describe('the administrator of one namespace', () => {
   async function openAsDev(namespace: string): Promise<Page> {
