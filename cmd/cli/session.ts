@@ -36,7 +36,7 @@ export class Session {
 
   constructor(output: 'stdout' | 'stderr' | 'none' = 'stdout') {
     this.#output = output === 'none' ? undefined : process[output];
-    this.#progress = new Progress(this.write, () => performance.now(), this.#output?.isTTY === true);
+    this.#progress = new Progress(this.#show, () => performance.now(), this.#output?.isTTY === true);
   }
 
   /** Whether the output goes to a person, and not to a log. Many CI services give their jobs a terminal. */
@@ -48,11 +48,13 @@ export class Session {
     this.#output?.write(this.format(text));
   };
 
-  readonly print = (line: Advice): void => {
-    const text = `${this.format(line)}\n`;
-    if (this.printsToStandardError) process.stderr.write(text);
+  /** Writes a message or the progress, as opposed to the command's result. */
+  readonly #show = (text: Advice): void => {
+    if (this.printsToStandardError) process.stderr.write(this.format(text));
     else this.write(text);
   };
+
+  readonly print = (line: Advice): void => this.#show(`${this.format(line)}\n`);
 
   readonly warn = (line: Advice): void => {
     if (this.#output !== undefined) process.stderr.write(`Warning: ${this.format(line)}\n`);
