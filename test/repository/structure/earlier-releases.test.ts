@@ -22,6 +22,7 @@ const readers = {
     'pkg/cluster/drivers/docker/image-names.ts',
   ],
   "etcd's data": ['pkg/etcd/server/', 'pkg/etcd/wal/', 'pkg/etcd/wire/codec.ts'],
+  "a state directory's .gitignore": ['pkg/base/files/git-ignore.ts'],
   objects: ['pkg/addons/cloud/service-controller.ts', 'pkg/controller/history/revision-data.ts'],
   'the state of a node, whose pods keep running through "kubeadm upgrade"': [
     'pkg/kubelet/pod/allocated-resources.ts',
