@@ -114,13 +114,22 @@ test('a blob that exceeds the limit is not copied', async () => {
   expect(existsSync(path.join(directory, 'cache'))).toBe(false);
 });
 
+test('of two nodes that ask at the same moment, only one downloads', async () => {
+  const responses = ['a', 'b'].map(async (node) => {
+    const bytes = await fetchLayer(node, 'r.test/app', layer);
+    if (bytes === undefined) store(node, layer);
+    return bytes;
+  });
+  expect((await Promise.all(responses)).filter((bytes) => bytes === undefined)).toHaveLength(1);
+});
+
 describe('a download that outlasts the wait for it', () => {
   const request = { registry: 'r.test', repository: 'app', kind: 'blobs', reference: layer.digest } as const;
   const inStore = (name: string): string => path.join(directory, 'a', name);
 
   /** Lets node a download the first bytes, and returns the response to node b. */
   async function followFirstBytes(silenceMsMax: number): Promise<AsyncIterable<Buffer>> {
-    const patience = { stalledMsMax: 60_000, holdMsMax: 0, silenceMsMax };
+    const patience = { beginMsMax: 60_000, holdMsMax: 0, silenceMsMax };
     cache = new LayerCache(path.join(directory, 'cache'), 2 ** 20, silentLogger, patience);
     await fetchLayer('a', 'r.test/app', layer);
     mkdirSync(inStore('ingest/1'), { recursive: true });
@@ -144,7 +153,7 @@ describe('a download that outlasts the wait for it', () => {
   });
 
   test('is cut off if it stalls', async () => {
-    await expect(buffer(await followFirstBytes(200))).rejects.toThrow('has stalled');
+    await expect(buffer(await followFirstBytes(2_000))).rejects.toThrow('has stalled');
   });
 
   test('is cut off if the first node has completed another file', async () => {

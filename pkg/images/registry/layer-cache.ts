@@ -9,7 +9,13 @@ import { cacheDirectory, type Environment } from '../../host/host-user.ts';
 import { userCacheFiles } from '../../cluster-model/state/layout.ts';
 import { writeBlob } from '../oci/blob-writer.ts';
 import { blobFile, childrenOf, hasDigest, manifestBytesMax, parseOciManifest } from '../oci/oci.ts';
-import { downloadedBytes, followDownload, storedBlobPath, untrustedFileFlags } from './node-download.ts';
+import {
+  downloadedBytes,
+  downloadSilenceMs,
+  followDownload,
+  storedBlobPath,
+  untrustedFileFlags,
+} from './node-download.ts';
 import type { ArrivingContent, Content, ContentRequest } from './registry-api.ts';
 import { trimLayers } from './trim-layers.ts';
 
@@ -28,15 +34,18 @@ const idleMsMax = 120_000;
 
 /** How long a node waits for another node's download. */
 export interface Patience {
-  /** If the download makes no progress for this long, the node starts its own. */
-  readonly stalledMsMax: number;
+  /** If the download has not begun after this time, the node starts its own. */
+  readonly beginMsMax: number;
   /** After this time, the node gets the bytes as they arrive. containerd waits only 30 s for the headers. */
   readonly holdMsMax: number;
-  /** If no more bytes arrive for this long, the response is cut off, and containerd asks the registry for the rest. */
+  /**
+   * A download has stalled after this time without new bytes, and the node asks the registry for the rest. containerd
+   * writes only whole mebibytes, so a slow download is silent in between.
+   */
   readonly silenceMsMax: number;
 }
 
-const defaultPatience: Patience = { stalledMsMax: 3_000, holdMsMax: 20_000, silenceMsMax: 15_000 };
+const defaultPatience: Patience = { beginMsMax: 3_000, holdMsMax: 20_000, silenceMsMax: 30_000 };
 
 /**
  * Shares pulled blobs between nodes and clusters. It never contacts a registry: when a node asks for a blob that is not
@@ -111,8 +120,9 @@ export class LayerCache {
     const file = this.#file(blob);
     const { reference: digest } = blob;
     const deadlineMs = performance.now() + this.#patience.holdMsMax;
-    for (const [key, download] of this.#downloads) {
-      if (!key.startsWith(`${file} `) || download.store === store || existsSync(file)) continue;
+    const downloads = this.#othersDownloads(file, store);
+    for (const download of downloads) {
+      if (existsSync(file)) break;
       if ((await this.#await(download, blob, deadlineMs)) === 'running' && blob.kind === 'blobs') {
         return { digest, chunks: followDownload(download.store, digest, this.#patience.silenceMsMax) };
       }
@@ -120,6 +130,9 @@ export class LayerCache {
     const content = await this.find(blob);
     if (content === undefined) {
       await rm(file, { force: true }).catch(ignoreErrno('EROFS'));
+      // Another node may have asked at the same moment.
+      if (this.#othersDownloads(file, store).some((download) => !downloads.includes(download)))
+        return this.get(blob, store);
       this.#watch(blob, store, true);
     } else if (blob.kind === 'manifests') {
       await this.#adoptChildren(blob, store);
@@ -127,21 +140,27 @@ export class LayerCache {
     return content;
   }
 
+  #othersDownloads(file: string, store: string): readonly Download[] {
+    return [...this.#downloads]
+      .filter(([key, download]) => key.startsWith(`${file} `) && download.store !== store)
+      .map(([, download]) => download);
+  }
+
   async #await(
     { store, done }: Download,
     { reference }: Blob,
     deadlineMs: number,
   ): Promise<'ended' | 'stalled' | 'running'> {
-    let bytes: number | undefined;
-    let changedMs = performance.now();
-    while (performance.now() - changedMs < this.#patience.stalledMsMax) {
+    const { beginMsMax, silenceMsMax } = this.#patience;
+    let seenMs = performance.now();
+    while (performance.now() - seenMs < beginMsMax) {
       if (await Promise.race([done.then(() => true), delay(100, false)])) return 'ended';
-      const now = await downloadedBytes(store, reference);
       // A blob that is complete on the node is being copied.
-      if (now === bytes && !existsSync(storedBlobPath(store, reference))) continue;
-      if (performance.now() > deadlineMs) return 'running';
-      bytes = now;
-      changedMs = performance.now();
+      const silenceMs = existsSync(storedBlobPath(store, reference)) ? 0 : await downloadSilenceMs(store, reference);
+      if (silenceMs === undefined) continue;
+      if (silenceMs > silenceMsMax) break;
+      seenMs = performance.now();
+      if (seenMs > deadlineMs) return 'running';
     }
     return 'stalled';
   }

@@ -33,6 +33,13 @@ export async function downloadedBytes(store: string, digest: string): Promise<nu
   return file === undefined ? undefined : (await stat(file).catch(() => undefined))?.size;
 }
 
+/** Returns how long ago containerd has last added to a blob, or undefined when it is not downloading it. */
+export async function downloadSilenceMs(store: string, digest: string): Promise<number | undefined> {
+  const file = await partialBlobPath(store, digest);
+  const stats = file === undefined ? undefined : await stat(file).catch(() => undefined);
+  return stats && Date.now() - stats.mtimeMs;
+}
+
 /** Yields the unverified bytes of a blob as they arrive. Throws if none arrive for `silenceMsMax`. */
 export async function* followDownload(store: string, digest: string, silenceMsMax: number): AsyncGenerator<Buffer> {
   const storedPath = storedBlobPath(store, digest);

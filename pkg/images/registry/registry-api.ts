@@ -73,6 +73,7 @@ export async function sendContent(
 ): Promise<void> {
   if ('chunks' in content) {
     response.writeHead(200, { 'content-type': 'application/octet-stream', 'docker-content-digest': content.digest });
+    response.flushHeaders();
     return pipeline(content.chunks, response);
   }
   const file = await open(content.file);
