@@ -18,6 +18,9 @@ set -euo pipefail
 installation=${0%/deploy/*} packages=/usr/lib/coxswain/node_modules ready=/run/cluster-ready
 program=$installation/dist/coxswain/start.cjs
 [ -e "$program" ] || program=$installation/dist/coxswain.cjs
+# After an upgrade, the container may still have an older image, whose Node.js cannot run the installation.
+node=node
+for file in "$installation"/node_modules/*/rootfs/usr/bin/node; do [ ! -x "$file" ] || node=$file; done
 . "${0%/*}/../cgroups.sh"
 
 # Pods inherit the limits of containerd. Docker 29 starts a container with a soft limit of 1024 open files.
@@ -85,8 +88,8 @@ case $1 in
   copy-nodes) rm -rf "$2/node_modules"; mkdir -p "$2"; cp -a $packages "$2/" ;;
   # In the sandbox's PID namespace, the relay exits with the nodes.
   relay-to-nodes)
-    exec nsenter --target "$(< "$installation/../state/sandbox/pid")" --net --pid -- node "$program" internal relay ;;
+    exec nsenter --target "$(< "$installation/../state/sandbox/pid")" --net --pid -- "$node" "$program" internal relay ;;
   # These words never change, so that the host can stop a cluster of any release.
-  cluster) exec node "$program" internal "${@:2}" ;;
-  *) exec node "$program" "$@" ;;
+  cluster) exec "$node" "$program" internal "${@:2}" ;;
+  *) exec "$node" "$program" "$@" ;;
 esac
