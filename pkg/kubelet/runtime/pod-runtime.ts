@@ -1,7 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import type { PodBoots } from '../checkpoint/pod-boots.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
@@ -215,7 +214,7 @@ export class PodRuntime {
     } catch (err) {
       this.#deps.stopping.throwIfAborted();
       allocations.failed(pod, errorText(err));
-      return getOrCompute(this.#resizeRetries, uid, () => new RetrySchedule(this.#deps)).fail(resizeBackoff);
+      return this.#resizeRetries.getOrInsertComputed(uid, () => new RetrySchedule(this.#deps)).fail(resizeBackoff);
     }
   }
 
@@ -343,8 +342,8 @@ export class PodRuntime {
     const uid = podUid(inputs.pod);
     const waiting = this.#waiting.get(uid) ?? new Map<string, WaitingReason>();
     this.#waiting.set(uid, waiting);
-    const schedules = getOrCompute(this.#startRetries, uid, () => new Map<string, RetrySchedule>());
-    const schedule = getOrCompute(schedules, container.name, () => new RetrySchedule(this.#deps));
+    const schedules = this.#startRetries.getOrInsertComputed(uid, () => new Map<string, RetrySchedule>());
+    const schedule = schedules.getOrInsertComputed(container.name, () => new RetrySchedule(this.#deps));
     if (schedule.remainingMs > 0) return schedule.remainingMs;
     try {
       assertNoBackoff(inputs.pod, container, before, { ...this.#deps, backoff: this.#backoff });
