@@ -23,6 +23,7 @@ jobs:
           - { stage: builds, go: true, micromamba: true }
           - { stage: stored, go: true, micromamba: true }
           - { stage: e2e, go: true, micromamba: true }
+          - { stage: long-sequences }
           - { stage: slow, go: true, micromamba: true }
           - { stage: full-sweeps }
           - { stage: replay-1.34 }
@@ -40,6 +41,7 @@ jobs:
           - { stage: hosts, micromamba: true }
           - { stage: readme-hosts, micromamba: true }
           - { stage: new-seeds }
+          - { stage: new-sequences }
           - { stage: new-inputs }
           - { stage: oracles, go: true }
           - { stage: differential, go: true, micromamba: true }

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -120,19 +120,6 @@ test('the first request for metrics starts the metrics server', async () => {
     () => kubectl('get', '--raw', '/apis/metrics.k8s.io/v1beta1/nodes').catch(() => ''),
     (text) => text.includes('"m-k8s"') && text.includes('"w1-k8s"'),
   );
-});
-
-test('objects, volumes and credentials survive a stop and a start', async () => {
-  const credentials = path.join(home, 'former/kubeconfig');
-  mkdirSync(path.dirname(credentials));
-  copyFileSync(path.join(state, 'kubeconfig'), credentials);
-  await kubectl('create', 'configmap', 'late', '--from-literal=a=b');
-  must('stop', `--state-dir=${state}`);
-  must(...up, `--state-dir=${state}`);
-  const former = kubectlOf(path.dirname(credentials));
-  expect(await former('get', 'configmap', 'late', '-o', 'jsonpath={.data.a}')).toBe('b');
-  expect(await inKeeper('cat /data/file')).toBe('first\n');
-  await webResponds();
 });
 
 test('after its process is killed, a new one resumes from the saved state, and pods keep running', async () => {

@@ -18,6 +18,7 @@ const stageDirectories = {
   fixtures: 'test/e2e/fixtures',
   readme: 'test/e2e/readme',
   rollback: 'test/e2e/rollback',
+  sequences: 'test/e2e/sequences',
   smoke: 'test/e2e/smoke',
   stored: 'test/e2e/stored',
   versions: 'test/e2e/versions',

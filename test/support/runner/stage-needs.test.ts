@@ -27,7 +27,7 @@ jest.mock('node:child_process', () => {
 const onCluster = 'cluster-sample cluster rollback builds stored e2e';
 const asRoot = `${onCluster} docker-smoke docker-runtime containers cri upgrade macos hosts`;
 const stagesByProgram: Readonly<Record<string, string>> = {
-  'namespaces-driver': `${asRoot} readme images demo smoke versions`,
+  'namespaces-driver': `${asRoot} readme images demo smoke versions sequences long-sequences new-sequences`,
   unshare: asRoot,
   nsenter: 'docker-smoke containers',
   containerd: 'containers upgrade macos',

@@ -28,6 +28,11 @@ function e2eStage(name: string): Stage {
   return withClusters({ name, ...jestProject(name), needs: clusterTools, preparedBy: ['images', 'binaries'] });
 }
 
+function sequencesStage(name: string, firstSeed: string): Stage {
+  const command = script('test/e2e/sequences/main.ts', `--seed=${firstSeed}`, '--seeds=20');
+  return withClusters({ name, command, needs: ['nodes'], sharing: 'none' });
+}
+
 /** `make test` installs nothing, needs no root, and must take at most ten minutes on two cores. */
 export const testStages: readonly Stage[] = [
   // It builds the nodes with an empty cache. In a new clone, "images" takes over that build.
@@ -80,6 +85,7 @@ export const ciStages: readonly Stage[] = [
     env: { TEST_CLUSTER_DIR: path.resolve('.cache/sample'), TEST_CLUSTER_PORT: '16443' },
     needs: clusterTools,
   }),
+  withClusters({ name: 'sequences', ...jestProject('sequences'), needs: ['nodes', 'rootless nodes'] }),
   ...furtherChecks,
   { name: 'integration', ...withExtraWorkers(2, jestProject('integration')), needs: ['linux'] },
   { ...check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']), env: withoutExtraCas },
@@ -124,6 +130,7 @@ export const longStages: readonly Stage[] = [
     sharing: 'none',
   },
   ...['cluster', 'rollback', 'builds', 'stored', 'e2e'].map(e2eStage),
+  sequencesStage('long-sequences', '1'),
   { name: 'slow', ...jestProject('slow'), needs: ['etcd', 'etcd 3.5', 'recorded kubectl'], preparedBy: ['images'] },
   rerun('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
   {
@@ -195,6 +202,7 @@ const seed = process.env['SEED'] || String(Math.floor(Date.now() / 86_400_000) *
 /** `make test STAGE=random` runs these. They can fail without a change to the code, so they do not decide a release. */
 export const randomStages: readonly Stage[] = [
   check('new-seeds', [simulation, seed, '100']),
+  sequencesStage('new-sequences', seed),
   rerun('new-inputs', "from 'fast-check'", { SEED: seed }),
   check('oracles', script('test/upstream/oracles/main.ts', `--seed=${seed}`), ['go']),
   { name: 'differential', command: make('differential', `SEED=${seed}`), needs: ['make', 'go', 'upstream server'] },

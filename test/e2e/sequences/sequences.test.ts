@@ -1,0 +1,32 @@
+/** Two short seeds for CI. README.md has the command for a range of longer ones. */
+import { OrdinaryUser } from '../../support/ordinary-user.ts';
+import { CommandDriver } from './cluster/command-driver.ts';
+import { describeFailure, shortestFailure } from './failures.ts';
+import { drawSequence } from './model/draw-sequence.ts';
+import { runSequence } from './run-sequence.ts';
+
+const shrinkMs = 120_000;
+
+// A change of the generator can give a seed other steps. If so, choose one that covers as much.
+test.each([
+  {
+    seed: 1155,
+    isQuick: true,
+    user: 'an ordinary user',
+    kinds: ['change-files', 'checkpoint', 'change-files', 'rollback', 'save-and-restore'],
+  },
+  {
+    seed: 254,
+    isQuick: false,
+    user: 'the current user',
+    kinds: ['change-files', 'checkpoint', 'set-object', 'change-files', 'stop-and-start', 'rollback'],
+  },
+])('a cluster of $user matches the model after each step of seed $seed', async ({ seed, isQuick, user, kinds }) => {
+  const sequence = drawSequence(seed, { length: kinds.length, releases: [] });
+  expect(sequence.setup.isQuick).toBe(isQuick);
+  expect(sequence.steps.map(({ kind }) => kind)).toEqual(kinds);
+
+  await using driver = await CommandDriver.start(user === 'an ordinary user' ? { user: new OrdinaryUser() } : {});
+  const failure = await runSequence(driver, sequence);
+  if (failure !== undefined) throw new Error(describeFailure(await shortestFailure(driver, failure, shrinkMs)));
+});
