@@ -1,5 +1,5 @@
 import { paddedSize, paxHeader, tarBlockBytes, tarEnd, TarError, tarHeader } from './tar-header.ts';
-import { Input, readEntry, shown, type Entry } from './tar-input.ts';
+import { Input, readEntry, shown, type ArchiveMember } from './tar-input.ts';
 
 export interface TarRules {
   /** Leading path components to drop. */
@@ -26,7 +26,7 @@ const passedRecords =
  * Copies the data of a sparse file. tar trusts the sparse map over the header size, so a mismatch would make it parse
  * unchecked data as headers.
  */
-async function* sparseData(input: Input, { name, size, records }: Entry): AsyncGenerator<Buffer> {
+async function* sparseData(input: Input, { name, size, records }: ArchiveMember): AsyncGenerator<Buffer> {
   const invalid = new TarError(`its sparse file ${shown(name)} is invalid`);
   if (records.get('GNU.sparse.major') !== '1' || records.get('GNU.sparse.minor') !== '0') throw invalid;
   let [left, text, index, count, dataBytes] = [paddedSize(size), '', 0, 0, 0];
@@ -91,7 +91,7 @@ class Shortcuts {
   /** Entries for new links, which must precede the entry that uses them. */
   readonly pending: Buffer[] = [];
 
-  shorten(parts: readonly string[], entry: Entry): string {
+  shorten(parts: readonly string[], entry: ArchiveMember): string {
     let [short, used] = ['', 0];
     for (const part of parts) {
       if (short.length > shortBytesMax) {
@@ -104,7 +104,7 @@ class Shortcuts {
   }
 
   /** The link gets the owner of the entry that needs it, because an ordinary user cannot give a file to root. */
-  #add(target: string, { block, records }: Entry): string {
+  #add(target: string, { block, records }: ArchiveMember): string {
     if (this.#names.size * shortBytesMax > linkBytesMax) throw new TarError('it has too many long paths');
     const name = `${shortcutPrefix}${this.#names.size}`;
     this.#names.set(target, name);
@@ -115,7 +115,7 @@ class Shortcuts {
 }
 
 /** The character device 0:0, by which an overlay marks a deleted file. It cannot be opened. */
-const isWhiteout = ({ type, block }: Entry): boolean =>
+const isWhiteout = ({ type, block }: ArchiveMember): boolean =>
   type === '3' && block.subarray(329, 345).every((byte) => [0, 0x20, 0x30].includes(byte));
 
 function componentsOf(name: string, strip: number): readonly string[] {

@@ -47,13 +47,13 @@ export class Input {
   }
 }
 
-export interface Entry extends TarHeader {
+export interface ArchiveMember extends TarHeader {
   readonly block: Buffer;
   readonly records: ReadonlyMap<string, string>;
 }
 
 /** Reads the headers of one entry. Returns undefined at the end of the archive. */
-export async function readEntry(input: Input): Promise<Entry | undefined> {
+export async function readEntry(input: Input): Promise<ArchiveMember | undefined> {
   const extended = new Map<string, string>();
   for (;;) {
     const block = await input.read(tarBlockBytes);

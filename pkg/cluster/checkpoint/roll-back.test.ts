@@ -6,7 +6,7 @@ import type { Lease } from '../../generated/types/coordination-v1.ts';
 import type { Endpoints, Node, Pod } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { ClusterAgents, NodeCalls, NodeExpectations } from './contracts.ts';
-import { MemoryCheckpoints } from './objects/checkpoint-storage.ts';
+import { MemoryCheckpoints } from './objects/memory-checkpoints.fixture.ts';
 import { MemoryObjectStore } from './objects/memory-store.ts';
 import { ObjectSession } from './objects/object-session.ts';
 import { objectsIn } from './objects/object-store.ts';

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { httpLimits } from '../../base/http/http-limits.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 
 const portSuffix = (port = 0): string => `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
 
@@ -40,7 +41,7 @@ export async function serveOneTimeLink(target: string, { signal, uids }: OneTime
     response.end(() => server.closeAllConnections());
     server.close();
   };
-  const server = createServer(httpLimits, (request, response) => void respond(request, response));
+  const server = serveInOrder(createServer(httpLimits, (request, response) => void respond(request, response)));
   await once(server.listen({ port: 0, host: '127.0.0.1', signal }), 'listening');
   signal.addEventListener('abort', () => server.closeAllConnections());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}${linkPath}`;

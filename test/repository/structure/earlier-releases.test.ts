@@ -21,6 +21,11 @@ const readers = {
     'pkg/cluster/drivers/docker/engine-objects.ts',
     'pkg/cluster/drivers/docker/image-names.ts',
   ],
+  'the add-ons in a checkpoint or a saved cluster': [
+    'pkg/cluster/checkpoint/objects/current-components.ts',
+    'pkg/cluster/modes/quick/node/upgrade-add-ons.ts',
+  ],
+  'the tree store in the cache': ['pkg/rootfs/shared-cache.ts'],
   "etcd's data": ['pkg/etcd/server/', 'pkg/etcd/wal/', 'pkg/etcd/wire/codec.ts'],
   "a state directory's .gitignore": ['pkg/base/files/git-ignore.ts'],
   objects: ['pkg/addons/cloud/service-controller.ts', 'pkg/controller/history/revision-data.ts'],

@@ -3,9 +3,8 @@ import { tarCreateFlags, tarEnvironment, tarExtractFlags } from '../../../base/a
 import { mustRun } from '../../../host/run-command.ts';
 import { scriptCommand } from '../../../host/shell-script.ts';
 
-export async function runScript(name: `${string}.sh`, args: readonly string[]): Promise<string> {
-  const [shell, ...shellArgs] = scriptCommand(name, args);
-  return mustRun(shell, shellArgs, { env: tarEnvironment() });
+export async function runScript([shell, ...args]: readonly [string, ...string[]]): Promise<string> {
+  return mustRun(shell, args, { env: tarEnvironment() });
 }
 
 /** Writes names in Latin-1 for the options of tar and find that read them from a file. */
@@ -24,5 +23,5 @@ export async function copyFiles(
   const pack = ['-C', source, ...tarCreateFlags, '--record-size=64K', ...exclusions, ...selection];
   const unpack = ['-C', target, ...tarExtractFlags, '--record-size=64K'];
   await mkdir(target, { recursive: true });
-  await runScript('copy-with-tar.sh', [String(pack.length), ...pack, ...unpack]);
+  await runScript(scriptCommand('copy-with-tar.sh', [String(pack.length), ...pack, ...unpack]));
 }

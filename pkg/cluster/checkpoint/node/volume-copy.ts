@@ -4,6 +4,7 @@ import { copyTree } from '../../../base/archive/copy-tree.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { inParallel } from '../../../host/in-parallel.ts';
 import { mustRun } from '../../../host/run-command.ts';
+import { scriptCommand } from '../../../host/shell-script.ts';
 import { copyFiles, runScript, writeNames } from './copy-files.ts';
 import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
 import { compareListings, writeListing, type VolumeDifference } from './volume-listing.ts';
@@ -24,7 +25,7 @@ async function copyAllFiles(source: string, target: string, mounts: readonly str
 async function listAttributes(directory: string, namesFile: string): Promise<ReadonlySet<string>> {
   const attributes = new Set<string>();
   let name = '';
-  for (const row of (await runScript('list-attributes.sh', [directory, namesFile])).split('\n')) {
+  for (const row of (await runScript(scriptCommand('list-attributes.sh', [directory, namesFile]))).split('\n')) {
     if (row.startsWith(' ')) attributes.add(`${name} ${row}`);
     else name = row.slice(row.indexOf(' ./'));
   }
@@ -116,14 +117,16 @@ export class VolumeCopy {
       namesFile,
       toCopy.map((name) => (name === '.' ? './' : name)),
     );
-    await runScript('list-files.sh', [this.#volume, namesFile, before]);
+    await runScript(scriptCommand('list-files.sh', [this.#volume, namesFile, before]));
     const root = Buffer.from(`${this.#volume}/`);
     await inParallel(toRemove, parallelRemovals, (name) =>
       removeAroundMounts(this.#volume, mounts, Buffer.concat([root, Buffer.from(name, 'latin1')])),
     );
     await copyFiles(this.#data, this.#volume, mounts, ['--null', '--no-recursion', `--files-from=${namesFile}`]);
-    await runScript('list-files.sh', [this.#volume, namesFile, after]);
-    await runScript('merge-listings.sh', [this.#cleanListing, this.#currentListing, before, after, merged]);
+    await runScript(scriptCommand('list-files.sh', [this.#volume, namesFile, after]));
+    await runScript(
+      scriptCommand('merge-listings.sh', [this.#cleanListing, this.#currentListing, before, after, merged]),
+    );
     return merged;
   }
 

@@ -7,7 +7,7 @@ import type { ObjectStore, StoreEntries } from './object-store.ts';
 export interface SavedObjects extends CheckpointSummary {
   /** The fingerprint of the store that the entries came from. */
   readonly storeFingerprint: string;
-  /** The `buildSuffix` of the build that took the checkpoint. Release 3.0.0 and older did not record it. */
+  /** The `buildSuffix` of the build that took the checkpoint. Formats 1 to 3 lack it. */
   readonly build?: string;
   readonly entries: StoreEntries;
 }
@@ -24,31 +24,4 @@ export function unknownCheckpointError(name: string, names: readonly string[]): 
   const fix =
     names.length === 0 ? advice`take one with ${coxswain('checkpoint')}` : `choose one of these: ${names.join(', ')}`;
   return new ClusterError('bad-file', `the cluster has no checkpoint named "${name}"`, fix);
-}
-
-/** Checkpoints that end with the process. */
-export class MemoryCheckpoints implements CheckpointStorage {
-  readonly #checkpoints = new Map<string, SavedObjects>();
-
-  has(name: string): boolean {
-    return this.#checkpoints.has(name);
-  }
-
-  async save(name: string, saved: SavedObjects): Promise<void> {
-    this.#checkpoints.set(name, saved);
-  }
-
-  async load(name: string): Promise<SavedObjects> {
-    const saved = this.#checkpoints.get(name);
-    if (saved === undefined) throw unknownCheckpointError(name, [...this.#checkpoints.keys()]);
-    return saved;
-  }
-
-  async remove(name: string): Promise<void> {
-    if (!this.#checkpoints.delete(name)) throw unknownCheckpointError(name, [...this.#checkpoints.keys()]);
-  }
-
-  async listVolumesIds(): Promise<readonly string[]> {
-    return [...this.#checkpoints.values()].map(({ volumesId }) => volumesId);
-  }
 }

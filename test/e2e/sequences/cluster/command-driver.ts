@@ -14,7 +14,7 @@ import type { DrivenCluster, Driver } from './driver.ts';
 
 export interface CommandDriverOptions {
   readonly user?: OrdinaryUser | undefined;
-  /** The built checkouts of former releases. */
+  /** The built checkouts of the releases to upgrade from. */
   readonly checkouts?: ReadonlyMap<FormerRelease, string>;
   /** The value of `--driver`. Default: `namespaces`. */
   readonly nodeDriver?: string;

@@ -45,7 +45,7 @@ function weights(model: Model, previous: Step | undefined): Readonly<Record<Draw
   const canRollBack = checkpointNames.some((name) => usableCheckpoint(model, name) !== undefined);
   const isAtCheckpoint = previous?.kind === 'checkpoint' || previous?.kind === 'rollback';
   const common = { 'change-files': previous?.kind === 'change-files' ? 2 : 9, 'set-object': 2, load: 2 };
-  // The former releases have faults of their own, so they only prepare the cluster.
+  // Releases 2.5.0 and 3.0.0 have faults of their own, so they only prepare the cluster.
   const ifCurrent = model.release === 'current' ? 1 : 0;
   return {
     ...common,

@@ -29,7 +29,7 @@ export interface Place {
   readonly initialFiles: Files;
   /** Whether `coxswain.io/keep-running` covers it. */
   readonly isExempt?: boolean;
-  /** What a rollback to a former release's checkpoint does. The default is to leave the place alone. */
+  /** What a rollback to a checkpoint of 2.5.0 or 3.0.0 does. The default is to leave the place alone. */
   readonly inFormerCheckpoint?: Partial<Readonly<Record<FormerRelease, 'restores' | 'unspecified'>>>;
 }
 

@@ -187,8 +187,7 @@ export async function runFirstNode(
   const kubeconfigOf = async (user: string): Promise<string> =>
     adminKubeconfig(controlPlane.url, identity.ca.certPem, await identity.issue(user, 'system:masters'));
   const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
-  let markReady = (_: ControlHandlers): void => undefined;
-  const ready = new Promise<ControlHandlers>((resolve) => (markReady = resolve));
+  const { promise: ready, resolve: markReady } = Promise.withResolvers<ControlHandlers>();
   const files = new NodeFiles();
   const internalConfig = await kubeconfigOf('kubernetes-admin');
   const client = connectClient(parseKubeconfig(internalConfig, { file: internalKubeconfig }), deps);
