@@ -22,7 +22,12 @@ export async function buildLibrary() {
       entryPoints: { index: 'pkg/cluster/library.ts', testcontainers: 'pkg/cluster/testcontainers/library.ts' },
     }),
     build({ ...options, entryPoints: { testing: 'pkg/embedded/compiled/entry.ts' } }),
-    build({ ...nodeBundle, entryPoints: { 'testing/load': 'pkg/embedded/compiled/load.ts' } }),
+    build({
+      ...nodeBundle,
+      entryPoints: { 'testing/load': 'pkg/embedded/compiled/load.ts' },
+      // This file runs only as a bundle, and gives the bundle's own module to the library.
+      logOverride: { ...nodeBundle.logOverride, 'commonjs-variable-in-esm': 'silent' },
+    }),
     build({
       ...options,
       ...minified,
