@@ -26,7 +26,7 @@ export async function buildLibrary() {
       ...nodeBundle,
       entryPoints: { 'testing/load': 'pkg/embedded/compiled/load.ts' },
       // This file runs only as a bundle, and gives the bundle's own module to the library.
-      logOverride: { ...nodeBundle.logOverride, 'commonjs-variable-in-esm': 'silent' },
+      logOverride: { 'commonjs-variable-in-esm': 'silent' },
     }),
     build({
       ...options,

@@ -57,7 +57,8 @@ export const bundleChecks = {
   setup({ initialOptions, onEnd }) {
     const root = initialOptions.absWorkingDir ?? '.';
     initialOptions.metafile = true;
-    initialOptions.logOverride = Object.fromEntries(fatalMessages.map((id) => [id, 'error']));
+    const errors = Object.fromEntries(fatalMessages.map((id) => [id, 'error']));
+    initialOptions.logOverride = { ...initialOptions.logOverride, ...errors };
     onEnd(({ metafile }) => {
       const errors = Object.entries(metafile?.inputs ?? {}).flatMap(([file, { imports }]) => [
         ...imports.flatMap((imported) => importErrors(file, imported)),
