@@ -14,7 +14,9 @@ test('"test" and "rest" make up "all", and share only the images', () => {
 });
 
 test('"random" has the stages that "all" lacks', () => {
-  expect([...selected('all'), ...selected('random')]).toEqual(allNames);
+  const [preparation, ...randomStages] = selected('random');
+  expect(preparation).toBe('images');
+  expect([...selected('all'), ...randomStages]).toEqual(allNames);
 });
 
 test('the nightly workflow has a job for every stage that CI lacks', () => {
