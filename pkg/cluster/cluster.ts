@@ -18,7 +18,7 @@ import { clustersDirectory } from './home-directories.ts';
 import type { DownOptions, StopOptions } from '../cluster-model/contracts/node.ts';
 import type { SnapshotOptions } from '../cluster-model/contracts/workload-cluster.ts';
 import { freePort } from '../host/free-port.ts';
-import { ignoreStateInGit, stopIgnoringStateInGit } from '../host/git-ignore.ts';
+import { stopIgnoringEmptyState, stopIgnoringStateInGit } from '../host/git-ignore.ts';
 import { protectStateDirectory } from '../host/private-state.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
 import { completeRecord, driverOfFiles, recordOfSandbox } from './migrations/records.ts';
@@ -287,7 +287,6 @@ export class LocalCluster {
     const plan = planCluster(record, request, observed);
     const backend = await this.open(plan.spec);
     const run = { stateDirectory, plan, request, observed, backend, host };
-    ignoreStateInGit(stateDirectory);
     const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.discard(options));
     if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
     // A cluster whose containers were removed still has its record, and its data.
@@ -337,6 +336,7 @@ export class LocalCluster {
       }
       if (own === undefined || own.spec.driver === spec.driver) await removeRecord(stateDirectory);
     });
+    stopIgnoringEmptyState(stateDirectory);
     if (purge) await removeEmpty(stateDirectory);
   }
 
@@ -345,8 +345,8 @@ export class LocalCluster {
     const { stateDirectory } = this;
     if (hasRecord(stateDirectory) || driverOfFiles(stateDirectory) !== undefined)
       await this.delete({ ...options, purge: true, keepsSharedImages: true });
-    await removeClusterFiles(stateDirectory, 'everything');
     stopIgnoringStateInGit(stateDirectory);
+    await removeClusterFiles(stateDirectory, 'everything');
   }
 
   /** Removes a cluster whose creation has not finished. */

@@ -7,6 +7,7 @@ import { configMaps } from '../client/resources.ts';
 import type { ClusterBackend, ClusterHost, StartedCluster, StartRequest } from './drivers/backend.ts';
 import { connectAdmin } from './readiness/admin-client.ts';
 import { ClusterError, isNodeFailure } from '../cluster-model/contracts/cluster-error.ts';
+import { ignoreStateInGit } from '../host/git-ignore.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
 import { stepRunner } from '../host/step-runner.ts';
 import { hasSetting, withChanges } from '../cluster-model/settings/cluster-spec.ts';
@@ -130,6 +131,7 @@ async function runSteps(run: PlanRun): Promise<StartedCluster> {
   let bootstrap: Bootstrap | undefined;
   try {
     await step(() => checkSettings(run));
+    ignoreStateInGit(stateDirectory);
     await step(() => recordSettings(run));
     await step(async () => backend.provideDisks?.(request));
     await step(async () => (bootstrap = await backend.bootNodes?.(request)));

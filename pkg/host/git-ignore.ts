@@ -42,3 +42,9 @@ export function ignoreStateInGit(stateDirectory: string): void {
 export function stopIgnoringStateInGit(stateDirectory: string): void {
   stopIgnoringInGit(stateDirectory, [everything, ...filePatterns, ...subdirectories.map(subdirectoryPattern)]);
 }
+
+/** A deleted cluster leaves its images and its kubeconfig, if it had any. Without them, the rules hide nothing. */
+export function stopIgnoringEmptyState(stateDirectory: string): void {
+  const entries = attempt(() => readdirSync(stateDirectory)) ?? [];
+  if (entries.every((entry) => entry === stateFiles.gitIgnore.name)) stopIgnoringStateInGit(stateDirectory);
+}
