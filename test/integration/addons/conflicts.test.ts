@@ -99,6 +99,7 @@ let model: ProxyModel | undefined;
 const ingressController: Component = (client, deps, signal) => {
   const source = new GatewayApi(client, { namespace: 'default', selector: {}, firstPort: 10_000 }, deps);
   const state = new ClusterState(client, source.watches, deps);
+  const check: Proxy['check'] = () => Promise.resolve(undefined);
   const apply: Proxy['apply'] = (given) => {
     model = given;
     return Promise.resolve('unchanged');
@@ -110,7 +111,7 @@ const ingressController: Component = (client, deps, signal) => {
       client,
       state,
       others: [source],
-      proxy: { apply } as Proxy,
+      proxy: { apply, check } as Proxy,
       events: recordersOf(client, deps)('ingress-controller'),
       makeCertificate: () => Promise.resolve({ pem: '', hosts: [] }),
     },

@@ -73,18 +73,18 @@ test.each([
   { standalone: 2, flags: '', status: 2 },
 ])('only an ordinary build may leave out the standalone archive: %j', ({ standalone, flags, status }) => {
   const standIns = {
-    'bin/npx': 'true',
     'deploy/fetch-clients.sh': 'true',
     'deploy/package/build-package.sh': 'true',
     'deploy/package/build-node-image.sh': 'true',
     'deploy/package/build-standalone.sh': `exit ${standalone}`,
   };
-  mkdirSync(path.join(repository, 'bin'));
-  writeFileSync(path.join(repository, 'deploy/package/pack-archive.mjs'), '');
+  for (const program of ['pack-archive.mjs', 'build-node-package.ts', 'publish-npm.ts']) {
+    writeFileSync(path.join(repository, 'deploy/package', program), '');
+  }
   for (const [name, command] of Object.entries(standIns)) {
     writeFileSync(path.join(repository, name), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
   }
-  expect(run(`PATH=$PWD/bin:$PATH OUTPUT=ok deploy/package/build-all.sh ${flags}`).status).toBe(status);
+  expect(run(`OUTPUT=ok deploy/package/build-all.sh ${flags}`).status).toBe(status);
 });
 
 test('the workflow accepts only the tag and the repository of package.json', () => {

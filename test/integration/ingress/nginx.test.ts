@@ -112,9 +112,12 @@ function expectHeaders(actual: NodeJS.Dict<string | string[]>, expected: Expecte
   }
 }
 
-function eventsOf(name: string): string {
+function eventsOf(name: string, exceptReason?: string): string {
   const own = rig.server.all(events).filter(({ involvedObject }) => involvedObject.name?.startsWith(`${name}-`));
-  return own.map(({ message }) => message).join('\n');
+  return own
+    .filter(({ reason }) => reason !== exceptReason)
+    .map(({ message }) => message)
+    .join('\n');
 }
 
 test('each annotation of ingress-nginx is in a table', () => {
@@ -167,8 +170,9 @@ describeWith(installed('/usr/sbin/haproxy'))('the results of ingress-nginx, with
       expectHeaders(headers, expected.headers, host);
       expectHeaders(seen?.headers ?? {}, expected.seen, host);
     }
-    const { event } = row;
-    if (event === undefined) expect(eventsOf(name)).toBe('');
+    const { event, isRejectedByNginx } = row;
+    if (isRejectedByNginx) await rig.until('an event says so', () => eventsOf(name).includes('ingress-nginx rejects'));
+    if (event === undefined) expect(eventsOf(name, isRejectedByNginx && 'RejectedByNginx')).toBe('');
     else await rig.until(`an event with: ${event}`, () => eventsOf(name).includes(event));
   });
 

@@ -2,6 +2,7 @@ import { cpSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync 
 import path from 'node:path';
 import { installed, namespacesDriver, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { selectRootfs } from '../../../pkg/host/rootfs.ts';
 import { buildRootfs } from '../../../pkg/rootfs/build-rootfs.ts';
 import { packageSources } from '../../../pkg/rootfs/package-sources.ts';
 import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
@@ -19,8 +20,11 @@ test('the root filesystem is kept when the host has another Node.js, or cannot d
   await linkTestRootfs(directory);
   const rootfs = realpathSync(path.join(cache, 'rootfs'));
   symlinkSync(rootfs, path.join(cache, path.basename(rootfs)));
+  await selectRootfs(cache, path.basename(rootfs).replace('rootfs-', ''));
   const list = path.join(deployDirectory, 'images/packages.list');
-  cpSync(path.resolve(__dirname, '../../../deploy/images/packages.list'), list);
+  for (const name of ['packages.list', 'nodejs.sha256']) {
+    cpSync(path.resolve(__dirname, '../../../deploy/images', name), path.join(deployDirectory, 'images', name));
+  }
   const defaults = packageSources({ XDG_CACHE_HOME: directory }, { deployDirectory });
   const get = (): Promise<never> => Promise.reject(new Error('a build has started'));
   const sources = { ...defaults, get, retry: { ...defaults.retry, attempts: 1 } };

@@ -31,6 +31,8 @@ export interface Row extends IngressSketch {
   readonly exchanges: readonly Exchange[];
   /** Part of the message of an event. Without it, the Ingresses must have none. */
   readonly event?: string;
+  /** With its default settings, ingress-nginx rejects the Ingress. It is served here, and an event says so. */
+  readonly isRejectedByNginx?: true;
 }
 
 const redirect = (result: number, location: string): Expected => ({ result, headers: { location } });
@@ -99,6 +101,7 @@ const paths: readonly Row[] = [
   },
   {
     name: 'path types',
+    isRejectedByNginx: true,
     paths: ['/', '/p Prefix api', '/e Exact api', '/i ImplementationSpecific api', '/docs/ Prefix api', '/é Prefix api'],
     exchanges: [
       ['/p/x', 'api /p/x'], ['/px', 'web /px'], ['/P', 'web /P'], ['/e', 'api /e'], ['/e/', 'web /e/'], ['/ix', 'api /ix'],
@@ -305,6 +308,7 @@ const headers: readonly Row[] = [
   },
   {
     name: 'a snippet that sets headers',
+    isRejectedByNginx: true,
     annotations: {
       'configuration-snippet': `
         more_set_headers "X-A: it's 100%; \\"a\\"" 'X-Origin: $http_origin'; # A comment;
@@ -486,13 +490,19 @@ const snippet = (text: string): IngressSketch => ({ annotations: { 'configuratio
 
 // biome-ignore format: one request per line
 const snippets: readonly Row[] = [
-  { name: 'deny all', ...snippet('deny all;'), exchanges: [['/', 403]] },
-  { name: 'an allow before a deny', ...snippet('deny 192.0.2.1; allow 127.0.0.0/8; deny all;'), exchanges: [['/', 'web /']] },
-  { name: 'an allow after a deny', ...snippet('allow 192.0.2.1; deny 127.0.0.1; allow all;'), exchanges: [['/', 403]] },
-  { name: 'a return comes before a deny', ...snippet('deny all; return 200 "a\\n100%";'), exchanges: [['/', { result: 200, text: 'a\n100%' }]] },
-  { name: 'a return that redirects', ...snippet('return 301 https://new.test$request_uri;'), exchanges: [['/a', redirect(301, 'https://new.test/a')]] },
+  { name: 'deny all',
+    isRejectedByNginx: true, ...snippet('deny all;'), exchanges: [['/', 403]] },
+  { name: 'an allow before a deny',
+    isRejectedByNginx: true, ...snippet('deny 192.0.2.1; allow 127.0.0.0/8; deny all;'), exchanges: [['/', 'web /']] },
+  { name: 'an allow after a deny',
+    isRejectedByNginx: true, ...snippet('allow 192.0.2.1; deny 127.0.0.1; allow all;'), exchanges: [['/', 403]] },
+  { name: 'a return comes before a deny',
+    isRejectedByNginx: true, ...snippet('deny all; return 200 "a\\n100%";'), exchanges: [['/', { result: 200, text: 'a\n100%' }]] },
+  { name: 'a return that redirects',
+    isRejectedByNginx: true, ...snippet('return 301 https://new.test$request_uri;'), exchanges: [['/a', redirect(301, 'https://new.test/a')]] },
   {
     name: 'the variables of a rule',
+    isRejectedByNginx: true,
     ...snippet('more_set_input_headers "X-To: $service_name.$namespace:$service_port"; more_clear_input_headers X-A;'),
     paths: ['/', '/api Prefix api'],
     exchanges: [
@@ -502,6 +512,7 @@ const snippets: readonly Row[] = [
   },
   {
     name: 'a server-snippet applies to all Ingresses of its host',
+    isRejectedByNginx: true,
     annotations: {
       'server-snippet': `
         more_set_headers "X-A: a"; add_header X-B b;
