@@ -37,7 +37,7 @@ spec:
     command: [sleep, 1d]
     volumeMounts:
     - {name: data, mountPath: /data}
-    - {name: src, mountPath: /lib-src, subPath: lib}
+    - {name: src, mountPath: /lib-src, subPath: lib, readOnly: true}
     - {name: scratch, mountPath: /scratch}`;
 
 const staticVolume = (directory: string): string => `

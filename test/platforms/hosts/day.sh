@@ -44,7 +44,7 @@ spec:
       containers:
         - name: web
           image: web:1
-          volumeMounts: [{ name: data, mountPath: /data }, { name: shared, mountPath: /shared }]
+          volumeMounts: [{ name: data, mountPath: /data }, { name: shared, mountPath: /shared, readOnly: true }]
 END
 
 coxswain envtest-assets
