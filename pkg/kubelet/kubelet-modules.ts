@@ -218,7 +218,7 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
     resizeRules: {
       fixed: fixedResources(settings.pinning),
       limitedSwap: swapForPodsBytes(deps) > 0,
-      fixedVolumes: fixedVolumesReason(settings.features, deps.cgroups.version),
+      fixedVolumes: fixedVolumesReason(settings.features, below.limitFiles.showsCgroupV1 ? 1 : deps.cgroups.version),
     },
   });
   const devices = new NodeDevices({

@@ -77,6 +77,11 @@ export class LimitFiles {
     else this.unenforced = memoryLimitFiles.some((file) => this.#nodeHas(file)) ? ['cpu'] : ['cpu', 'memory'];
   }
 
+  /** A node without cgroups of its own still has the host's version, which decides what Kubernetes supports. */
+  get showsCgroupV1(): boolean {
+    return this.#nodeHas('memory/memory.limit_in_bytes');
+  }
+
   /** Writes the files of a new container, and returns their mounts. */
   create(container: ContainerKey, resources: LinuxResources, volumeMounts: readonly Mount[]): readonly Mount[] {
     const hidesCgroups = ({ container_path: target }: Mount): boolean =>
