@@ -49,6 +49,8 @@ export interface VolumeUse {
   readonly volumes: readonly VolumeDirectory[];
   /** The paths that pods which keep running have mounted. */
   readonly keptMounts: readonly string[];
+  /** The URLs of the remote storage that the checkpoint has exempted. */
+  readonly exemptStorage: readonly string[];
 }
 
 /** What a checkpoint has to do. Pods are named by their UIDs. */

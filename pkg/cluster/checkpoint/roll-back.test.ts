@@ -557,6 +557,29 @@ describe('a checkpoint that restarts pods', () => {
     await expect(take(true)).rejects.toThrow('the pod shop/web, because it can write to the volume files');
   });
 
+  test('does not trust the readOnly of an NFS PersistentVolume that a pod mounts for writing', async () => {
+    const nfs = { server: 'files', path: '/', readOnly: true };
+    set('persistentvolumes', 'pvc-1', { spec: { nfs, claimRef: { namespace: 'shop', name: 'data' } } });
+    const mounting = (readOnly: boolean) => [{ name: 'main', volumeMounts: [{ name: 'data', readOnly }] }];
+    setWeb({ spec: { ...podSpec, containers: mounting(false) } });
+    await expect(take(true)).rejects.toThrow('its data is not on a node');
+    setWeb({ spec: { ...podSpec, containers: mounting(true) } });
+    await takeAndRestart();
+  });
+
+  test('tells the nodes which remote storage the checkpoint has exempted', async () => {
+    const containers = [{ name: 'main', volumeMounts: [{ name: 'files' }] }];
+    const inline = [{ name: 'files', nfs: { server: 'files', path: '/kept' } }];
+    set('pods', 'shop/kept', { ...keep('true'), spec: { nodeName: 'node', containers, volumes: inline } });
+    set('persistentvolumes', 'labelled', { ...keep('true'), spec: { csi: { driver: 'disks', volumeHandle: 'a' } } });
+    set('persistentvolumes', 'read', { spec: { csi: { driver: 'disks', volumeHandle: 'b', readOnly: true } } });
+    await restartingCheckpoint();
+    set('persistentvolumes', 'later', { ...keep('true'), spec: { csi: { driver: 'disks', volumeHandle: 'c' } } });
+    const inspect = jest.spyOn(node, 'inspect');
+    await runRollback();
+    expect(inspect.mock.lastCall?.[1].exemptStorage).toEqual(['csi://disks/a', 'nfs://files/kept']);
+  });
+
   test("tells an add-on from a user's critical pod in kube-system", async () => {
     for (const name of ['coxswain', 'operator']) {
       const spec = { nodeName: 'node', priority: 2e9, containers: [{ command: [name] }] };

@@ -1,6 +1,7 @@
 /**
- * The kubelet notes each path of the node that it lets a pod write to. A rollback needs that list, because a test may
- * have deleted the pod and its PersistentVolume by then. Each path has a file, whose time is that of the latest mount.
+ * The kubelet notes each path of the node, and each URL of remote storage, that it lets a pod write to. A rollback needs
+ * that list, because a test may have deleted the pod and its PersistentVolume by then. Each path has a file, whose time
+ * is that of the latest mount.
  */
 import { hash } from 'node:crypto';
 import { readFile, stat, writeFile } from 'node:fs/promises';

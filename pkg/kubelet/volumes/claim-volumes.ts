@@ -25,7 +25,7 @@ import { linkDevice } from './device-links.ts';
 import { prepareHostPath } from './host-path.ts';
 import { localVolumeDirectory, mountedLocalDevices, mountLocalDevice, releaseLocalDevice } from './local-device.ts';
 import type { LocalSizes } from './local-sizes.ts';
-import { noteNodePath } from './note-node-path.ts';
+import { lastingStorageUrl, noteWritableStorage } from './note-writable-storage.ts';
 import { MountStepError } from './mount-step.ts';
 import type { Mounter } from './mounts.ts';
 import { type OwnershipReporter, ownVolume } from './ownership.ts';
@@ -120,10 +120,9 @@ export class ClaimVolumes {
     this.#names.set(podUid(pod), new Map([...this.names(podUid(pod)), [use.name, name]]));
     const group = volume.metadata.annotations?.['pv.beta.kubernetes.io/gid'] ?? '';
     if (/^\d+$/.test(group)) this.#groups.set(podUid(pod), [...new Set([...this.groups(podUid(pod)), Number(group)])]);
-    const nodePath = (hostPath ?? local)?.path;
+    const location = (hostPath ?? local)?.path ?? lastingStorageUrl(volume);
     // A rollback finds the directories of the built-in storage class by itself.
-    if (nodePath !== undefined && !use.readOnly && !isDirectoryVolume(volume))
-      await noteNodePath(pod, use.name, nodePath);
+    if (!use.readOnly && !isDirectoryVolume(volume)) await noteWritableStorage(pod, use.name, location);
     if (hostPath !== undefined) {
       if (mountOptions.length > 0)
         throw new KubeletError('volume', 'Mount options are not supported for this volume type');

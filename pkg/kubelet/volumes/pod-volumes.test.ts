@@ -5,9 +5,12 @@ import { SeededRandom } from '../../base/random.ts';
 import { rootUser, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Pod, VolumeMount } from '../../generated/types/core-v1.ts';
+import { noteWrittenPath } from '../contracts/written-paths.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { nestedMounts } from './nested-mounts.ts';
 import { PodVolumes, type PodVolumesDeps } from './pod-volumes.ts';
+
+jest.mock('../contracts/written-paths.ts');
 
 const facts: NodeFacts = { nodeName: 'w1', hostIps: [], podIps: [], allocatable: { memory: '1Gi' } };
 const group = process.getgid?.() ?? 0;
@@ -196,6 +199,25 @@ test.each([
 ])('the NFS server %s is mounted as %s', async (server, source) => {
   const at = await setUp(podOf({ v: { nfs: { server, path: '/data' } } }));
   expect(mounted).toEqual([[source, at(), []]]);
+});
+
+describe('a rollback is told of remote storage', () => {
+  const nfs = { server: 'files', path: '/data' };
+  const claim = { persistentVolumeClaim: { claimName: 'c' } };
+  const provisioned = { annotations: { 'pv.kubernetes.io/provisioned-by': 'nfs' } };
+  beforeEach(() => jest.mocked(noteWrittenPath).mockClear());
+
+  test.each([
+    ['that is inline', { nfs }, {}, ['nfs://files/data']],
+    ['of a static PersistentVolume', claim, {}, ['nfs://files/data']],
+    ['unless it is read-only', { nfs: { ...nfs, readOnly: true } }, {}, []],
+    ['unless it has been provisioned for one claim', claim, provisioned, []],
+    ['unless it has the label', claim, { labels: { 'coxswain.io/keep-running': 'true' } }, []],
+  ])('%s', async (_, source, metadata, urls) => {
+    persistentVolume = { metadata: { name: 'pv', ...metadata }, spec: { nfs, claimRef: { uid: 'c' } } };
+    await setUp(podOf({ v: source }));
+    expect(jest.mocked(noteWrittenPath).mock.calls.flat()).toEqual(urls);
+  });
 });
 
 describe('a PersistentVolume', () => {

@@ -14,13 +14,14 @@ import { isWritten } from './atomic-writer.ts';
 import { ClaimVolumes, type ClaimVolumesDeps } from './claim-volumes.ts';
 import { inlineSource } from './csi/csi-source.ts';
 import { isMountedDevice, unlinkLocalDevices } from './device-links.ts';
+import { remoteStorageUrl } from '../contracts/remote-storage.ts';
 import { setUpEmptyDir } from './empty-dir.ts';
 import { prepareHostPath } from './host-path.ts';
 import { ImageVolumes } from './image-volumes.ts';
 import { livePlugin, LiveVolumes, type LiveVolumesDeps } from './live-volumes.ts';
 import { mountStepError, type VolumeProblem } from './mount-step.ts';
 import { fitFileMountPoints } from './nested-mounts.ts';
-import { noteNodePath } from './note-node-path.ts';
+import { noteWritableStorage } from './note-writable-storage.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
 
@@ -196,7 +197,7 @@ export class PodVolumes implements Runnable {
     { ageMs, isAgain, signal }: SetUpAttempt,
   ): Promise<string> {
     if (volume.hostPath !== undefined) {
-      await noteNodePath(pod, volume.name, volume.hostPath.path);
+      await noteWritableStorage(pod, volume.name, volume.hostPath.path);
       return prepareHostPath(volume.hostPath, this.#deps.features);
     }
     if (volume.emptyDir !== undefined) return this.#emptyDir(pod, volume, facts, isAgain);
@@ -206,7 +207,11 @@ export class PodVolumes implements Runnable {
       await this.#live.write(directory, { pod, volume, facts, ageMs });
       return directory;
     }
-    if (volume.nfs !== undefined) return this.#claims.nfs(pod, volume.name, volume.nfs);
+    if (volume.nfs !== undefined) {
+      const { nfs } = volume;
+      if (nfs.readOnly !== true) await noteWritableStorage(pod, volume.name, remoteStorageUrl({ nfs }));
+      return this.#claims.nfs(pod, volume.name, nfs);
+    }
     if (volume.csi !== undefined) {
       return this.#deps.csi.setUp(pod, inlineSource(pod, volume.name, volume.csi), { isSetUp: isAgain, signal });
     }

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { isRemoteStorageUrl } from '../../../kubelet/contracts/remote-storage.ts';
 import { listWrittenPaths } from '../../../kubelet/contracts/written-paths.ts';
 import { cannotRollBack, type CheckpointSummary, type VolumeDirectory, type VolumeUse } from '../contracts.ts';
 import { findForeignVolumes, findOwnVolumes, readDiskLayout, resolveLinks } from './own-volumes.ts';
@@ -7,14 +8,16 @@ import {
   beginWatching,
   noteUnrestorableWrites,
   readCheckedUntilMs,
+  requireNoRemoteWriter,
   requireNoUnrestorableWrite,
 } from './unrestorable-writes.ts';
 import type { VolumeCopies } from './volume-copies.ts';
 
 /** Returns the paths that the kubelet has let pods write to since some time. */
 async function listMountedSince(sinceMs: number): Promise<readonly VolumeDirectory[]> {
-  const written = (await listWrittenPaths()).filter(({ mountedAtMs }) => mountedAtMs >= sinceMs);
-  return written.map((each) => ({ path: path.resolve('/', each.path), pods: [] }));
+  return (await listWrittenPaths())
+    .filter((each) => each.mountedAtMs >= sinceMs && !isRemoteStorageUrl(each.path))
+    .map((each) => ({ path: path.resolve('/', each.path), pods: [] }));
 }
 
 /** The volumes of one node, during one checkpoint or one rollback. */
@@ -67,10 +70,14 @@ export class NodeVolumes {
     const volumes = this.#onThisNode(use.volumes);
     const saved = await this.#copies.listSaved(volumesId);
     await this.#checkWrites(volumes);
-    if (saved.rest !== undefined) await requireNoUnrestorableWrite(this.#nodeName, takenAtMs);
+    if (saved.rest !== undefined) {
+      await requireNoUnrestorableWrite(this.#nodeName, takenAtMs);
+      requireNoRemoteWriter(await listWrittenPaths(), takenAtMs, use.exemptStorage);
+    }
     const { paths } = await findOwnVolumes(await readDiskLayout(), [...volumes, ...(await listMountedSince(0))], saved);
-    for (const parent of new Set(paths.map((volume) => path.dirname(volume))))
+    for (const parent of new Set(paths.map((volume) => path.dirname(volume)))) {
       await this.#requireDirectory(parent, use);
+    }
     await this.#copies.requireCopies(volumesId, paths);
     const keptMounts = await Promise.all(use.keptMounts.map(resolveLinks));
     const isInUse = (volume: string): boolean =>

@@ -4,14 +4,15 @@
  * count, because they do so at every boot.
  */
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { advice, coxswain } from '../../../base/advice.ts';
+import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import { runCommand } from '../../../host/run-command.ts';
 import { checkpointsRoot } from '../../../kubelet/contracts/checkpoint-images.ts';
+import { isRemoteStorageUrl } from '../../../kubelet/contracts/remote-storage.ts';
 import { keepRunningLabel } from '../../../kubelet/contracts/rollback-calls.ts';
-import { writtenPathsDirectory } from '../../../kubelet/contracts/written-paths.ts';
+import { type WrittenPath, writtenPathsDirectory } from '../../../kubelet/contracts/written-paths.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { cannotRollBack } from '../contracts.ts';
 
@@ -56,12 +57,28 @@ export async function noteUnrestorableWrites(paths: readonly string[], nowMs: nu
   await replaceFile(lastWriteFile, JSON.stringify(write));
 }
 
+function exemptionAdvice(): Advice {
+  return advice`mount it read-only, or give the pod the label ${keepRunningLabel}=true; then run ${coxswain('checkpoint')}`;
+}
+
 export async function requireNoUnrestorableWrite(nodeName: string, takenAtMs: number): Promise<void> {
   const text = await readFile(lastWriteFile, 'utf8').catch(ignoreErrno('ENOENT'));
   const write = text === undefined ? undefined : (JSON.parse(text) as UnrestorableWrite);
   if (write === undefined || write.foundAtMs <= takenAtMs) return;
   throw cannotRollBack(
     `${write.file} on ${nodeName} has changed while a pod could write to it, and no checkpoint has a copy of it`,
-    advice`mount it read-only, or give the pod the label ${keepRunningLabel}=true; then run ${coxswain('checkpoint')}`,
+    exemptionAdvice(),
   );
+}
+
+/** Storage outside the nodes is gone from them with its last pod, so a writable mount counts as a write. */
+export function requireNoRemoteWriter(
+  written: readonly WrittenPath[],
+  takenAtMs: number,
+  exemptStorage: readonly string[],
+): void {
+  for (const { path: url, mountedAtMs } of written) {
+    if (!isRemoteStorageUrl(url) || mountedAtMs <= takenAtMs || exemptStorage.includes(url)) continue;
+    throw cannotRollBack(`a pod could write to ${url}, and no checkpoint has a copy of it`, exemptionAdvice());
+  }
 }

@@ -4,6 +4,7 @@ import { isMirrorPod, isPodActive } from '../../../api/pod.ts';
 import type { Persisted } from '../../../client/resource.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../../../generated/types/core-v1.ts';
+import { remoteStorageUrl } from '../../../kubelet/contracts/remote-storage.ts';
 import { keepRunningLabel } from '../../../kubelet/contracts/rollback-calls.ts';
 import { writableVolumes } from '../../../kubelet/contracts/writable-volumes.ts';
 import { cannotSaveVolume, type VolumeDirectory, type VolumeOwner, type VolumeUse } from '../contracts.ts';
@@ -52,10 +53,20 @@ function remoteReason({ csi }: Pick<Volume, 'csi'> | PersistentVolume['spec']): 
   return csi === undefined ? 'its data is not on a node' : `the CSI driver ${csi.driver} has its data`;
 }
 
+/** The `readOnly` of an NFS PersistentVolume has no effect, so the pods' mounts decide. */
+function isReadOnly(volume: PersistentVolume, entries: StoreEntries): boolean {
+  if (volume.spec.nfs?.readOnly !== true) return volume.spec.csi?.readOnly === true;
+  return !objectsIn<Pod>(entries, collections.pods).some((pod) => {
+    const volumes = writableVolumes(pod).filter(
+      ({ persistentVolumeClaim }) => persistentVolumeClaim?.readOnly !== true,
+    );
+    return claimKeys({ ...pod, spec: { ...pod.spec, volumes } }).includes(claimKey(volume));
+  });
+}
+
 export function requireVolumesOnNodes(entries: StoreEntries, restartPods: boolean): void {
   for (const volume of objectsIn<Persisted<PersistentVolume>>(entries, collections.volumes)) {
-    const { csi, nfs } = volume.spec;
-    if (nodePath(volume) !== undefined || (csi ?? nfs)?.readOnly === true) continue;
+    if (nodePath(volume) !== undefined || isReadOnly(volume, entries)) continue;
     if (!mustBeSaved(volume, entries, restartPods)) continue;
     throw cannotSaveVolume({ kind: 'PersistentVolume', name: volume.metadata.name }, remoteReason(volume.spec));
   }
@@ -157,5 +168,12 @@ export function describeVolumeUse(saved: StoreEntries, live: StoreEntries, resta
   const keptUids = new Set(keptPods.map(({ metadata }) => metadata.uid));
   // A claim of the checkpoint may have got its volume only later.
   const mounts = [saved, live].flatMap(listMountedPaths).filter(({ uid }) => keptUids.has(uid));
-  return { volumes, keptMounts: [...new Set(mounts.map(({ path }) => path))] };
+  const keptMounts = [...new Set(mounts.map(({ path }) => path))];
+  const remoteSources = [
+    ...objectsIn<PersistentVolume>(saved, collections.volumes)
+      .filter((volume) => !mustBeSaved(volume, saved, restartPods))
+      .map(({ spec }) => spec),
+    ...keptPods.flatMap(writableVolumes).flatMap(({ nfs }) => (nfs === undefined ? [] : [{ nfs }])),
+  ];
+  return { volumes, keptMounts, exemptStorage: remoteSources.flatMap((source) => remoteStorageUrl(source) ?? []) };
 }
