@@ -19,7 +19,8 @@ const slownessFactor = 1.5;
 export type Boot = (lateFiles: readonly FileSetId[], judge: Judge) => Promise<readonly FileSetId[]>;
 
 function blameFiles({ suspects, unreadyFiles, areOthersReady, waitedMs }: Stall): readonly FileSetId[] {
-  if (suspects.length > 0) return waitedMs > (areOthersReady ? aloneMs : togetherMs) ? suspects : [];
+  const patienceMs = areOthersReady ? aloneMs : togetherMs;
+  if (suspects.length > 0) return waitedMs > patienceMs ? suspects : [];
   // A script can go on after a failed step, and never start its server.
   return waitedMs > readyMs ? unreadyFiles : [];
 }

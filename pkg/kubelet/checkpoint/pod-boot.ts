@@ -10,8 +10,9 @@ import {
   readySandbox,
   type RuntimeContainer,
 } from '../pod/runtime-state.ts';
+import { readRootId } from '../runtime/user-namespaces.ts';
 import { describeSleepers, listProcesses } from './container-processes.ts';
-import { findContainerDirectories, findMemoryDirectories, readRootId } from './pod-directories.ts';
+import { findContainerDirectories, findMemoryDirectories, podDirectory } from './pod-directories.ts';
 import {
   type PodArchives,
   restoreContainer,
@@ -94,7 +95,7 @@ export class PodBoot {
 
   async beforeCreate(pod: Pod, sandboxId: string): Promise<void> {
     if (this.#hasMemory) return;
-    if ((await readRootId(this.#deps, pod)) !== this.archives.saved.rootId) {
+    if ((await readRootId(podDirectory(this.#deps, pod))) !== this.archives.saved.rootId) {
       throw new Error('its user namespace has other IDs now');
     }
     if (!this.#lateFiles.has(this.#uid)) await restoreMemory(this.#deps, this.archives, pod, sandboxId);

@@ -6,7 +6,6 @@ import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { exists } from '../contracts/directory-entries.ts';
 import { podUid } from '../contracts/labels.ts';
 import { findShmMount, sandboxFileNames, sandboxFilePaths } from '../contracts/sandbox-files.ts';
-import { readStateFile } from '../contracts/state-file.ts';
 import { containerRoot, sharedMemory } from './saved-pod.ts';
 
 export interface PodDirectoriesDeps {
@@ -19,7 +18,7 @@ export interface PodDirectoriesDeps {
 /** Paths on the node, by the `name` of a `SavedDirectory`. */
 export type Directories = ReadonlyMap<string, string>;
 
-function podDirectory({ rootDir }: Pick<PodDirectoriesDeps, 'rootDir'>, pod: Pod): string {
+export function podDirectory({ rootDir }: Pick<PodDirectoriesDeps, 'rootDir'>, pod: Pod): string {
   return path.join(rootDir, 'pods', podUid(pod));
 }
 
@@ -58,12 +57,4 @@ export async function findNetworkFiles(deps: PodDirectoriesDeps, pod: Pod, sandb
     }
   }
   return files;
-}
-
-/** Returns the node's ID for the pod's root user, if the pod has a user namespace. Its files have IDs of that range. */
-export async function readRootId(deps: PodDirectoriesDeps, pod: Pod): Promise<number | undefined> {
-  if (pod.spec.hostUsers !== false) return undefined;
-  const mappings = await readStateFile(path.join(podDirectory(deps, pod), 'userns'));
-  return (mappings as { readonly uidMappings: readonly { readonly hostId: number }[] } | undefined)?.uidMappings[0]
-    ?.hostId;
 }

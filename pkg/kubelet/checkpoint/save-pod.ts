@@ -5,13 +5,14 @@ import { findImageId } from '../contracts/container-image.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { entriesIn, exists } from '../contracts/directory-entries.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
+import { readRootId } from '../runtime/user-namespaces.ts';
 import { packDirectory } from './archives.ts';
 import {
   findContainerDirectories,
   findMemoryDirectories,
   findNetworkFiles,
   type PodDirectoriesDeps,
-  readRootId,
+  podDirectory,
 } from './pod-directories.ts';
 import { archivePath, type SavedDirectory, type SavedPod, sharedMemory, writeSavedPod } from './saved-pod.ts';
 
@@ -71,7 +72,7 @@ export async function takeInventory(
     stoppedAtMs,
     addresses: sandbox?.ips ?? [],
     ports: await readPorts(deps, pod, containers),
-    rootId: await readRootId(deps, pod),
+    rootId: await readRootId(podDirectory(deps, pod)),
     images,
     directories,
     networkFiles:

@@ -39,6 +39,15 @@ interface Mappings {
 const fileName = 'userns';
 const hostUsers: UserNamespace = { mode: 'NODE' };
 
+/** Returns the node's ID for the root user of the pod with this directory, if the pod has a user namespace. */
+export async function readRootId(podDirectory: string): Promise<number | undefined> {
+  return (await readMappings(podDirectory))?.uidMappings[0]?.hostId;
+}
+
+async function readMappings(podDirectory: string): Promise<Mappings | undefined> {
+  return (await readStateFile(path.join(podDirectory, fileName))) as Mappings | undefined;
+}
+
 /**
  * Allocates a unique range of host IDs to each pod with `hostUsers: false`, so that root in the pod is unprivileged on
  * the node. The range is stored in the pod's directory, where both this kubelet and upstream's find it after a restart.
@@ -101,7 +110,7 @@ export class UserNamespaces {
   async #read(uid: string): Promise<number | undefined> {
     let found: Mappings | undefined;
     try {
-      found = (await readStateFile(path.join(this.#deps.podsDir, uid, fileName))) as Mappings | undefined;
+      found = await readMappings(path.join(this.#deps.podsDir, uid));
     } catch (err) {
       throw new KubeletError('unsupported', `invalid user namespace mappings file of pod ${uid}: ${errorMessage(err)}`);
     }
