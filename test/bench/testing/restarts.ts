@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { claimDirectoriesRoot } from '../../../pkg/api/claim-directories.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { mustRun } from '../../../pkg/host/run-command.ts';
@@ -25,10 +26,26 @@ spec:
   containers: [{name: shop, image: 'shop:test', command: [sleep, 1d], volumeMounts: [{name: data, mountPath: /data}]}]
   volumes: [{name: data, emptyDir: {}}]`;
 
-async function withCluster<T>(flag: string, use: (cluster: MeasuredCluster, client: ApiClient) => Promise<T>) {
+/** The volume gets 200 directories of 1,000 files. */
+const filesPod = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {namespace: default, name: files}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {namespace: default, name: files}
+spec:
+  containers: [{name: web, image: nginx, volumeMounts: [{name: files, mountPath: /files}]}]
+  volumes: [{name: files, persistentVolumeClaim: {claimName: files}}]`;
+const fillVolume =
+  'for d in $(seq 200); do mkdir /files/$d; for f in $(seq 1000); do echo $f > /files/$d/$f; done; done';
+
+async function withCluster<T>(flags: string, use: (cluster: MeasuredCluster, client: ApiClient) => Promise<T>) {
   const cluster = new MeasuredCluster('.', 'create', false);
   try {
-    const client = await cluster.create(['--offline', flag, `--api-port=${await freePort()}`]);
+    const client = await cluster.create(['--offline', ...flags.split(' '), `--api-port=${await freePort()}`]);
     return await use(cluster, client).finally(() => client.close());
   } finally {
     await cluster.close();
@@ -100,6 +117,36 @@ async function measureChart(): Promise<void> {
   );
 }
 
+async function measureUndeclaredPort(): Promise<void> {
+  const timeWith = (value: string) =>
+    withCluster('--quick --fast-timers', (cluster, client) => timeShop(cluster, client, value));
+  const declaredMs = await timeWith('postgres.containerPort=5432');
+  const undeclaredMs = await timeWith('postgres.containerPort=null');
+  const ratio = (undeclaredMs / declaredMs).toFixed(2);
+  report("rollback: the chart without its database's port", `${undeclaredMs} ms over ${declaredMs} ms: ${ratio}`);
+}
+
+function measureFiles(): Promise<void> {
+  return withCluster('--quick', async (cluster, client) => {
+    await applyManifests(client, filesPod);
+    await kubectl(cluster, 'wait pod/files --for=condition=Ready');
+    const changeFile = () => kubectl(cluster, 'exec -i files -- sh', 'mkdir -p /files/1; echo changed > /files/1/1');
+    const emptyMs = await timeRollbacks(cluster, changeFile);
+    await kubectl(cluster, 'exec -i files -- sh', fillVolume);
+    const fullMs = await timeRollbacks(cluster, changeFile);
+    report(
+      'rollback: nginx and 200,000 files, of which one has changed',
+      `${fullMs - emptyMs} ms more than ${emptyMs} ms`,
+    );
+    const timeOnNode = (...command: string[]) =>
+      medianOfRounds(rounds, () => timeOf(() => cluster.run(['shell', '--name=bench', '--', ...command])));
+    const shellMs = await timeOnNode('true');
+    const namesMs = await timeOnNode('find', claimDirectoriesRoot, '-name', 'none');
+    const timesMs = await timeOnNode('find', claimDirectoriesRoot, '-cmin', '+1000');
+    report('  find, by name and by time of change', `${namesMs - shellMs} ms and ${timesMs - shellMs} ms`);
+  });
+}
+
 function measurePods(): Promise<void> {
   return withCluster('--quick', async (cluster) => {
     const cpuMsOf = async (work: () => Promise<unknown>) => {
@@ -156,6 +203,8 @@ const measurements = new Map([
   ['nginx', measureNginx],
   ['database', measureDatabase],
   ['chart', measureChart],
+  ['port', measureUndeclaredPort],
+  ['files', measureFiles],
   ['pods', measurePods],
   ['crds', measureDefinitions],
 ]);

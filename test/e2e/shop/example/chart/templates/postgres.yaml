@@ -18,6 +18,9 @@ spec:
         - name: postgres
           image: {{ .Values.image }}
           command: [sh, postgres.sh]
+          {{- with .Values.postgres.containerPort }}
+          ports: [{containerPort: {{ . }}}]
+          {{- end }}
           readinessProbe: {exec: {command: [pg_isready, --host=127.0.0.1, --username=shop, --dbname=postgres]}}
           lifecycle: {preStop: {exec: {command: [pg_ctl, stop, --pgdata=/data/postgres, --mode=fast, --no-wait]}}}
           volumeMounts: [{name: data, mountPath: /data}]
