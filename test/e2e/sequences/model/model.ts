@@ -99,10 +99,15 @@ function afterBoot(model: Model): Model {
   return afterRestart(model, workloads, ['container', 'boot']);
 }
 
+/** Release 3.0.0 empties /dev/shm, but leaves its owner and its mode. */
+function withUnspecifiedShm(model: Model): Model {
+  return withFiles(model, ({ name }) => (name === 'db-shm' ? 'unspecified' : undefined));
+}
+
 function afterCheckpoint(model: Model, name: string, wasReady: boolean): Model {
   const next = {
     current: () => afterRestart(model, restarted, []),
-    '3.0.0': () => afterRestart(model, restarted, ['container', 'boot']),
+    '3.0.0': () => withUnspecifiedShm(afterRestart(model, restarted, ['container', 'boot'])),
     '2.5.0': () => model,
   }[model.release]();
   return { ...next, checkpoints: { ...model.checkpoints, [name]: { ...next, checkpoints: {}, wasReady } } };
