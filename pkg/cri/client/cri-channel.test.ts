@@ -6,6 +6,7 @@ import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { criDescriptor } from '../../generated/grpc/cri.ts';
 import { GrpcServer, type CallHandler } from '../../transport/grpc/grpc-server.ts';
 import { CriChannel } from './cri-channel.ts';
+import { CriClient } from './cri-client.ts';
 
 const root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace).resolveAll();
 const encoded = (type: string, value: object): Buffer =>
@@ -120,4 +121,10 @@ test('a stream delivers each message on arrival until it closes or fails', async
   while (received.length < 5) await new Promise((resolve) => setImmediate(resolve));
   await Promise.all([expect(second).rejects.toMatchObject({ code: 'unavailable' }), stop()]);
   stop = () => Promise.resolve();
+});
+
+test('a container that has been removed has no process', async () => {
+  await runtime({ ContainerStatus: (call) => ({ message: () => call.fail(5, 'not found') }) });
+  const client = new CriClient(socket, { clock });
+  expect(await client.containerPid('gone').finally(() => client.close())).toBeUndefined();
 });

@@ -320,11 +320,11 @@ export class CriClient {
    * report it.
    */
   async containerPid(id: string): Promise<number | undefined> {
-    const { status, info } = await this.#query<ContainerStatusResponse>('ContainerStatus', {
-      container_id: id,
-      verbose: true,
-    });
-    return status?.state === 'CONTAINER_RUNNING' ? readPid(info?.['info']) : undefined;
+    const request = { container_id: id, verbose: true };
+    const response = await this.#query<ContainerStatusResponse>('ContainerStatus', request).catch(
+      ignoreCriCodes('notFound'),
+    );
+    return response?.status?.state === 'CONTAINER_RUNNING' ? readPid(response.info?.['info']) : undefined;
   }
   async containerStorage(id: string): Promise<ContainerStorage> {
     const request = { container_id: id, verbose: true };

@@ -127,7 +127,7 @@ export class PodBoot {
       await this.#restoreLateFiles(pod, state, containers, livePids);
     } catch (err) {
       // The next instance of a container that has exited meanwhile gets the files.
-      if ((await listProcesses(livePids)).length === 0) return;
+      if ((await listLiveProcesses(livePids)) === undefined) return;
       throw err;
     }
     this.#isComplete = this.#progress === progress;
@@ -163,9 +163,8 @@ export class PodBoot {
       if (!isListening && nowMs < progress.runningAtMs + portsMsMax) return false;
       progress.listeningAtMs = nowMs;
     }
-    const processes = await listProcesses(pids);
-    // The runtime reports an exit a little later.
-    if (!pids.every((pid) => processes.includes(pid))) return false;
+    const processes = await listLiveProcesses(pids);
+    if (processes === undefined) return false;
     const formerSleepers = progress.sleepers;
     progress.sleepers = await describeSleepers(processes);
     const hasRested = progress.sleepers !== undefined && progress.sleepers === formerSleepers;
@@ -182,6 +181,12 @@ export class PodBoot {
     const suspects = fileSets.filter((id) => used.includes(id));
     return { uid: this.#uid, isComplete: this.#isComplete, fileSets, suspects };
   }
+}
+
+/** Returns undefined if one of the containers has exited, which the runtime reports a little later. */
+async function listLiveProcesses(pids: readonly number[]): Promise<readonly number[] | undefined> {
+  const processes = await listProcesses(pids);
+  return pids.every((pid) => processes.includes(pid)) ? processes : undefined;
 }
 
 /** Whether the container has done its work, as an init container or that of a Job does. */
