@@ -1,5 +1,5 @@
 /** Puts the saved files of one pod in place, before its containers start or while they run. */
-import { writeFile } from 'node:fs/promises';
+import { chmod, chown, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { removeEntries } from '../../base/files/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -70,8 +70,11 @@ export async function restoreNetworkFiles(
   if (Object.keys(networkFiles).length === 0) return;
   const currentAddress = (word: string): string => sandbox.ips[addresses.indexOf(word)] ?? word;
   for (const [name, file] of await findNetworkFiles(deps, pod, sandbox.id)) {
-    const text = networkFiles[name];
-    if (text !== undefined) await writeFile(file, text.replace(/^\S+/gm, currentAddress), 'latin1');
+    const saved = networkFiles[name];
+    if (saved === undefined) continue;
+    await writeFile(file, saved.text.replace(/^\S+/gm, currentAddress), 'latin1');
+    await chown(file, saved.uid, saved.gid);
+    await chmod(file, saved.mode);
   }
 }
 

@@ -4,6 +4,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { findImageId } from '../contracts/container-image.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { entriesIn, exists } from '../contracts/directory-entries.ts';
+import { shmMode } from '../contracts/sandbox-files.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
 import { readRootId } from '../runtime/user-namespaces.ts';
 import { packDirectory } from './archives.ts';
@@ -14,7 +15,14 @@ import {
   type PodDirectoriesDeps,
   podDirectory,
 } from './pod-directories.ts';
-import { archivePath, type SavedDirectory, type SavedPod, sharedMemory, writeSavedPod } from './saved-pod.ts';
+import {
+  archivePath,
+  type SavedDirectory,
+  type SavedFile,
+  type SavedPod,
+  sharedMemory,
+  writeSavedPod,
+} from './saved-pod.ts';
 
 /** The kernel picks ports from here on, so a program is unlikely to get the same one again. */
 const firstEphemeralPort = 32_768;
@@ -83,13 +91,20 @@ export async function takeInventory(
 }
 
 async function readChangedNetworkFiles(inventory: PodInventory): Promise<SavedPod['networkFiles']> {
-  const files: Record<string, string> = {};
+  const files: Record<string, SavedFile> = {};
   for (const [name, file] of inventory.networkFiles) {
     const writtenAtMs = name === 'hosts' ? inventory.hostsWrittenAtMs : inventory.sandboxReadyAtMs;
     const stats = await stat(file).catch(ignoreErrno('ENOENT'));
-    if (stats !== undefined && stats.mtimeMs > writtenAtMs) files[name] = await readFile(file, 'latin1');
+    if (stats === undefined || stats.ctimeMs <= writtenAtMs) continue;
+    const { uid, gid, mode } = stats;
+    files[name] = { text: await readFile(file, 'latin1'), uid, gid, mode };
   }
   return files;
+}
+
+async function isUnusedShm(directory: string): Promise<boolean> {
+  const { uid, gid, mode } = await stat(directory);
+  return uid === 0 && gid === 0 && (mode & 0o7777) === shmMode && (await entriesIn(directory)).length === 0;
 }
 
 /** The pod's containers must have exited, and must still exist. It is safe to repeat. */
@@ -99,7 +114,7 @@ export async function savePod(inventory: PodInventory, directory: string): Promi
   for (const { container, name, path } of inventory.directories) {
     // The kubelet sets up only the volumes that a container mounts.
     if (container === undefined && !(await exists(path))) continue;
-    if (container === undefined && name === sharedMemory && (await entriesIn(path)).length === 0) continue;
+    if (container === undefined && name === sharedMemory && (await isUnusedShm(path))) continue;
     await packDirectory(path, archivePath(directory, archives.length));
     archives.push({ container, name });
   }

@@ -19,6 +19,14 @@ export interface SavedDirectory {
   readonly name: string;
 }
 
+export interface SavedFile {
+  /** In Latin-1. */
+  readonly text: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
+
 export interface SavedPod {
   readonly stoppedAtMs: number;
   readonly addresses: readonly string[];
@@ -29,8 +37,8 @@ export interface SavedPod {
   /** The IDs of the images, by the names of the containers that were running. */
   readonly images: Readonly<Record<string, string>>;
   readonly archives: readonly SavedDirectory[];
-  /** Those of the files hosts, hostname and resolv.conf in /etc that the pod has changed, in Latin-1. */
-  readonly networkFiles: Readonly<Record<string, string>>;
+  /** Those of the files hosts, hostname and resolv.conf in /etc that the pod has changed. */
+  readonly networkFiles: Readonly<Record<string, SavedFile>>;
 }
 
 export function fileSetId(uid: string, container: string | undefined): FileSetId {

@@ -10,6 +10,9 @@ export function sandboxFilePaths(sandboxId: string, name: string): readonly stri
   return [containerdSandboxes, dockerContainers].map((root) => `${root}/${sandboxId}/${name}`);
 }
 
+/** The mode of a new /dev/shm, which belongs to root. */
+export const shmMode = 0o1777;
+
 /** Returns undefined for a sandbox with `hostIPC`, which has no mount of its own. */
 export function findShmMount(mountPoints: readonly string[], sandboxId: string): string | undefined {
   return mountPoints.find((mount) => mount.endsWith('/shm') && mount.includes(`/${sandboxId}/`));

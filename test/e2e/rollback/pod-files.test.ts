@@ -109,6 +109,21 @@ test('a hostPath file and an empty emptyDir keep their owners and modes', async 
   expect(await inPod('empty', 'stat -c %u:%a /volume')).toBe('9:700\n');
 });
 
+test('an empty /dev/shm and the network files keep their owners and modes', async () => {
+  const files = '/dev/shm /etc/hosts /etc/resolv.conf';
+  const describeFiles = () => inPod('app', `stat -c %u:%g:%a ${files}`);
+  await run('app', idle);
+  const fresh = await describeFiles();
+  await checkpoint('--as=fresh');
+  await inPod('app', `chown 7:8 ${files}; chmod 750 ${files}`);
+  await checkpoint();
+  await cluster.kubectl('delete', 'pod', 'app', '--force');
+  await rollback();
+  expect(await describeFiles()).toBe('7:8:750\n'.repeat(3));
+  await rollback('--to=fresh');
+  expect(await describeFiles()).toBe(fresh);
+});
+
 test.each(['/mnt', '/tmp', '/var/log', '/etc/ssl', '/run/application', '/var/lib'])(
   'a test that mounts %s leaves nothing in it, and the node keeps working',
   async (directory) => {

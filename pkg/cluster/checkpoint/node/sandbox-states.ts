@@ -5,16 +5,10 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../../base/errors.ts';
-import { mountPoints } from '../../../host/mount-points.ts';
 import { runCommand } from '../../../host/run-command.ts';
 import { scriptCommand } from '../../../host/shell-script.ts';
 import { entriesIn } from '../../../kubelet/contracts/directory-entries.ts';
-import {
-  containerdSandboxes,
-  findShmMount,
-  sandboxFileNames,
-  sandboxFilePaths,
-} from '../../../kubelet/contracts/sandbox-files.ts';
+import { containerdSandboxes, sandboxFileNames, sandboxFilePaths } from '../../../kubelet/contracts/sandbox-files.ts';
 import { listPodProcesses, type PodProcess } from './pod-processes.ts';
 
 const statesDirectory = '/run/coxswain-checkpoints/sandboxes';
@@ -35,16 +29,15 @@ async function hashNamespaces(pids: readonly number[]): Promise<ReadonlyMap<numb
   return new Map([...stdout.matchAll(/^(\d+) (\w+)/gm)].map(([, pid, hash = '']) => [Number(pid), hash]));
 }
 
-/** Returns undefined if a container has written to one of them, which it might do again at its next start. */
-async function describeFiles(id: string, shmMount: string | undefined): Promise<readonly unknown[] | undefined> {
-  const files = sandboxFileNames.flatMap((name) => sandboxFilePaths(id, name));
+/** Returns undefined if a container has changed one of them, which it might do again at its next start. */
+async function describeFiles(id: string): Promise<readonly unknown[] | undefined> {
   const description: unknown[] = [];
-  for (const file of shmMount === undefined ? files : [...files, shmMount]) {
+  for (const file of sandboxFileNames.flatMap((name) => sandboxFilePaths(id, name))) {
     const stats = await stat(file).catch(ignoreErrno('ENOENT'));
     if (stats === undefined) continue;
-    const isRewritten = stats.birthtimeMs > 0 && stats.mtimeMs > stats.birthtimeMs + creationMsMax;
+    const isRewritten = stats.birthtimeMs > 0 && stats.ctimeMs > stats.birthtimeMs + creationMsMax;
     if (isRewritten && file.startsWith(containerdSandboxes)) return undefined;
-    description.push([stats.mode, stats.uid, stats.gid, stats.isFile() ? await readFile(file, 'utf8') : '']);
+    description.push([stats.mode, stats.uid, stats.gid, await readFile(file, 'utf8')]);
   }
   return description;
 }
@@ -56,10 +49,9 @@ async function readStates(sandboxes: readonly Sandbox[]): Promise<ReadonlyMap<st
   const processes = listPodProcesses();
   const firstProcess = (id: string): PodProcess | undefined => processes.find(({ containerId }) => containerId === id);
   const hashes = await hashNamespaces(sandboxes.flatMap(({ id }) => firstProcess(id)?.pid ?? []));
-  const mounts = mountPoints().map((mount) => mount.path);
   for (const { id } of sandboxes) {
     const hash = hashes.get(firstProcess(id)?.pid ?? 0);
-    const files = await describeFiles(id, findShmMount(mounts, id));
+    const files = await describeFiles(id);
     if (hash !== undefined && files !== undefined) states.set(id, JSON.stringify([hash, files]));
   }
   return states;
