@@ -5,7 +5,7 @@ import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { withEntryPoint, type CommandName } from './command-names.ts';
 import { commands } from './commands.ts';
 import { complete } from './completion.ts';
-import { commandHelp, componentsHelp, overview } from './help.ts';
+import { commandHelp, componentsHelp, fullOverview, overview, visibleFlags } from './help.ts';
 import { specOfFlags } from './spec-of-flags.ts';
 
 const parse = (name: CommandName, text: string) => parseCommandLine(commands[name], text.split(' ')) as CommandLine;
@@ -24,11 +24,26 @@ test.each([
 });
 
 test('no line of any help is wider than 100 columns', () => {
-  const texts = [overview(), ...Object.entries(commands).map(([name, command]) => commandHelp(name, command))];
+  const texts = [overview(), fullOverview()];
+  for (const [name, command] of Object.entries(commands)) texts.push(commandHelp(name, command, true));
   expect(texts.flatMap((text) => text.split('\n')).filter((line) => line.length > 100)).toEqual([]);
 });
 
+test('the overview and the help of create each fit into 40 lines', () => {
+  expect(overview().split('\n').length).toBeLessThanOrEqual(40);
+  expect(commandHelp('create', commands.create).split('\n').length).toBeLessThanOrEqual(40);
+});
+
+test('help --all has every command, and every flag that the help of create leaves out', () => {
+  for (const name of Object.keys(commands)) expect(fullOverview()).toContain(`\n  ${name} `);
+  const both = commandHelp('create', commands.create) + fullOverview();
+  for (const { name } of visibleFlags(commands.create)) expect(both).toMatch(new RegExp(`^ +(-., )?--${name}\\b`, 'm'));
+});
+
 test.each([
+  ['__complete kubectl desc', 'kubectl __complete desc'],
+  ['__complete kind get ', 'cli kind __complete get '],
+  ['__complete kubectl', 'cli __complete kubectl'],
   ['--version', 'cli --version'],
   ['create dev', 'cli create dev'],
   ['playground --port=1', 'playground --port=1'],
@@ -53,7 +68,7 @@ test('flags override the values of a file and add to its lists', () => {
 });
 
 test('the help shows only current names', () => {
-  const help = [overview(), componentsHelp(), commandHelp('create', commands.create)].join('');
+  const help = [overview(), fullOverview(), componentsHelp(), commandHelp('create', commands.create, true)].join('');
   expect(help).not.toMatch(/\b(lab|page|play|machines?)\b/);
 });
 
@@ -108,8 +123,21 @@ test.each([
   ['create --config ', ''],
   ['shell --name test w', 'w1-test'],
   ['shell -- ', ''],
+  ['url -n dev w', 'web-dev'],
+  ['rollback test --to ', 'seeded-test'],
+  ['rollback --state-dir=/state --to=', '--to=seeded-/state'],
+  ['checkpoint --delete s', 'seeded-undefined'],
+  ['diagnose --names', '--namespace'],
+  ['diagnose -o j', 'json'],
+  ['diagnose --fail-on=w', '--fail-on=warning'],
 ])('"%s" is completed with "%s"', async (typed, candidates) => {
-  const known = { clusters: () => ['dev', 'test'], nodes: (name?: string) => Promise.resolve([`w1-${name}`]) };
+  const named = (prefix: string) => async (cluster?: string) => [`${prefix}-${cluster}`];
+  const known = {
+    cluster: async () => ['dev', 'test'],
+    node: named('w1'),
+    service: named('web'),
+    checkpoint: named('seeded'),
+  };
   expect((await complete(typed.split(' '), known)).join(' ')).toBe(candidates);
 });
 

@@ -3,8 +3,10 @@ import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.
 import type { FlagSyntax } from '../../pkg/cluster-model/settings/setting.ts';
 import { otherToolsHint } from './other-tools.ts';
 
+export type NameKind = 'cluster' | 'node' | 'service' | 'checkpoint';
+
 /** The shell completions of a value: a fixed list, or a kind of name. */
-export type Completions = readonly string[] | 'cluster' | 'node' | 'file' | 'command';
+export type Completions = readonly string[] | NameKind | 'file' | 'command';
 
 export interface FlagRow extends Omit<FlagSyntax, 'completes'> {
   readonly name: string;
@@ -25,6 +27,8 @@ export interface CommandRow {
   /** Everything after the first argument is a command to pass through. */
   readonly passesThrough?: boolean;
   readonly flags: readonly FlagRow[];
+  /** The names of the flags that --help shows. The default is all of them. */
+  readonly commonFlags?: readonly string[];
 }
 
 /** A parsed command line. */
@@ -53,7 +57,7 @@ export class CommandLine {
   }
 }
 
-export function flagOf(command: CommandRow, word: string): FlagRow | undefined {
+export function flagOf(command: Pick<CommandRow, 'flags'>, word: string): FlagRow | undefined {
   return command.flags.find((flag) => isSpelled(flag, word));
 }
 

@@ -37,7 +37,12 @@ export function splitCommand(argv: readonly string[]): { readonly name: string; 
 
 /** Returns the arguments of `coxswain`, starting with the name of the bundle that handles them. */
 export function withEntryPoint(argv: readonly string[]): readonly string[] {
-  const [first = ''] = argv;
+  const [first = '', second = '', ...rest] = argv;
+  // These two complete their own arguments.
+  if (first === '__complete' && ['kubectl', 'kind'].includes(second) && rest.length > 0) {
+    // PowerShell passes an empty word as a space.
+    return withEntryPoint([second, first, ...rest.map((word) => word.trim())]);
+  }
   if (['', '__complete', 'kind', imageGroup].includes(first) || first.startsWith('-') || isCommand(first))
     return ['cli', ...argv];
   return argv;

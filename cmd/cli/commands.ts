@@ -47,6 +47,21 @@ const newClusterFlags: readonly FlagRow[] = [
   kubeconfig,
 ];
 
+const commonCreateFlags = [
+  'config',
+  'from',
+  'kubernetes-version',
+  'workers',
+  'quick',
+  'fast-timers',
+  'mount',
+  'port',
+  'offline',
+  'registry',
+  'driver',
+  'kubeconfig',
+];
+
 const forceDeletion = {
   name: 'force',
   description: 'Do not wait for pods to exit, even if the cluster has a writable mount.',
@@ -67,6 +82,7 @@ export const commands = {
       'NAME defaults to "default". The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs and proxy variables.',
     usage: '[NAME]',
     argumentsMax: 1,
+    commonFlags: commonCreateFlags,
     flags: [
       ...newClusterFlags,
       retain,
@@ -86,6 +102,7 @@ export const commands = {
     summary: 'Create or start a cluster, deploy nginx, and request it through a Service',
     details: 'If this host cannot run nodes, the demo says why and simulates the containers.',
     ...byName,
+    commonFlags: commonCreateFlags,
     flags: newClusterFlags,
   },
   list: { group: clusters, summary: 'List your clusters', argumentsMax: 0, flags: [output('json', 'name')] },
@@ -163,7 +180,7 @@ export const commands = {
     group: clusters,
     summary: 'Record the state of a running cluster, for a later rollback',
     details:
-      'It shuts your pods down, saves the objects, volumes and images, and starts the pods again. It replaces a checkpoint with the same name.',
+      'It shuts your pods down, saves the objects, files and images, and starts the pods again. It replaces a checkpoint with the same name.',
     ...byName,
     flags: [
       ...selection,
@@ -172,19 +189,34 @@ export const commands = {
         description:
           'Set it to false to treat every pod as if it had the label coxswain.io/keep-running=true. Default: true.',
       },
-      { name: 'as', value: 'CHECKPOINT', description: 'Name the checkpoint. Default: default.' },
-      { name: 'delete', value: 'CHECKPOINT', description: 'Delete this checkpoint instead of taking one.' },
+      {
+        name: 'as',
+        value: 'CHECKPOINT',
+        completes: 'checkpoint',
+        description: 'Name the checkpoint. Default: default.',
+      },
+      {
+        name: 'delete',
+        value: 'CHECKPOINT',
+        completes: 'checkpoint',
+        description: 'Delete this checkpoint instead of taking one.',
+      },
     ],
   },
   rollback: {
     group: clusters,
     summary: 'Return a running cluster to a checkpoint',
     details:
-      'Your pods start again from the saved volumes, and the nodes keep running. Run the command again to finish an interrupted rollback.',
+      'Your pods start again with the saved files, and the nodes keep running. Run the command again to finish an interrupted rollback.',
     ...byName,
     flags: [
       ...selection,
-      { name: 'to', value: 'CHECKPOINT', description: 'Select the checkpoint. Default: default.' },
+      {
+        name: 'to',
+        value: 'CHECKPOINT',
+        completes: 'checkpoint',
+        description: 'Select the checkpoint. Default: default.',
+      },
       { name: 'or-reset', description: 'Without a usable checkpoint, reset the cluster and print "reset".' },
     ],
   },
@@ -213,6 +245,7 @@ export const commands = {
     summary: 'Print the URL of a NodePort or LoadBalancer Service on this host',
     details: 'It waits until the port is published. The defaults are the namespace "default" and the first port.',
     usage: '[NAMESPACE/]SERVICE[:PORT]',
+    completes: 'service',
     argumentsMax: 1,
     flags: selection,
   },
@@ -295,7 +328,11 @@ export const commands = {
     summary: 'List the images of a cluster',
     details: 'The short name is "image ls".',
     argumentsMax: 0,
-    flags: [...selection, output('json', 'name')],
+    flags: [
+      ...selection,
+      { name: 'all', short: 'a', description: 'List the built-in images too.' },
+      output('json', 'name'),
+    ],
   },
   'image tag': {
     group: images,
@@ -378,6 +415,6 @@ export const commands = {
     usage: '[COMMAND | components]',
     completes: 'command',
     argumentsMax: 2,
-    flags: [],
+    flags: [{ name: 'all', description: 'Show all commands, or all flags of a command.' }],
   },
 } as const satisfies Readonly<Record<CommandName, CommandRow>>;

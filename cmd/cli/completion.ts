@@ -1,5 +1,7 @@
+import path from 'node:path';
 import { components, tools } from '../coxswain/subcommands.ts';
-import { flagOf, type CommandRow, type Completions } from './command-line.ts';
+import { diagnoseFlags, diagnoseFlagValues } from '../diagnose/help.ts';
+import { flagOf, type CommandRow, type Completions, type NameKind } from './command-line.ts';
 import { commands, type shells } from './commands.ts';
 import { visibleFlags } from './help.ts';
 import { imageGroup, isCommand, splitCommand } from './command-names.ts';
@@ -43,13 +45,24 @@ complete -c coxswain -f -a '(__coxswain_complete)'
 `,
 };
 
-export interface KnownNames {
-  readonly clusters: () => readonly string[];
-  /** Returns the node names of a cluster, or of the default cluster. */
-  readonly nodes: (cluster: string | undefined) => Promise<readonly string[]>;
-}
+/** Each function gets the cluster that the command line names, if any. */
+export type KnownNames = Readonly<Record<NameKind, (cluster: string | undefined) => Promise<readonly string[]>>>;
 
 const firstWords = new Set(Object.keys(commands).flatMap((name) => name.split(' ', 1)));
+
+/** `diagnose` has its own parser, which has kubectl's syntax. */
+const diagnose: Pick<CommandRow, 'flags' | 'completes'> = {
+  flags: diagnoseFlags.map(([syntax, description]) => {
+    const [, short, name = '', value] = /^(?:-(\w), )?--(\S+)(?: (\S+))?$/.exec(syntax) ?? [];
+    return { name, short, description, completes: diagnoseFlagValues[name] ?? [], ...(value && { value }) };
+  }),
+};
+
+function namedCluster(words: readonly string[], known: readonly string[]): string | undefined {
+  const [, flag, value] = / (--name|-n|--state-dir)(?: = |=| )(\S+)/.exec(words.join(' ')) ?? [];
+  if (value === undefined) return words.slice(1, -1).find((word) => known.includes(word));
+  return flag === '--state-dir' ? path.resolve(value) : value;
+}
 
 async function namesOf(
   kind: Completions | undefined,
@@ -57,10 +70,9 @@ async function namesOf(
   known: KnownNames,
 ): Promise<readonly string[]> {
   if (kind === undefined || kind === 'file') return [];
-  if (kind === 'cluster') return known.clusters();
   if (kind === 'command') return [...firstWords, 'components'];
-  if (kind === 'node') return known.nodes(/ (?:--name|-n)(?: = |=| )(\S+)/.exec(words.join(' '))?.[1]);
-  return kind;
+  if (typeof kind !== 'string') return kind;
+  return known[kind](namedCluster(words, await known.cluster(undefined)));
 }
 
 /** Returns the completions for the last argument. */
@@ -73,8 +85,8 @@ export async function complete(words: readonly string[], known: KnownNames): Pro
   const { name } = splitCommand(words);
   if (words.length <= 1)
     return matching([...firstWords, ...Object.keys(tools), ...(typed === '' ? [] : Object.keys(components))]);
-  if (!isCommand(name) || words.slice(0, -1).includes('--')) return [];
-  const command: CommandRow = commands[name];
+  if (words.slice(0, -1).includes('--') || !(isCommand(name) || name === 'diagnose')) return [];
+  const command: typeof diagnose = isCommand(name) ? commands[name] : diagnose;
   const values = (flag: string): Promise<readonly string[]> => namesOf(flagOf(command, flag)?.completes, words, known);
   const [before = '', previous = ''] = [words.at(-3), words.at(-2)];
   // bash treats the "=" in --driver=docker as a separate word. Other shells do not.

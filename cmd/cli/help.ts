@@ -1,7 +1,7 @@
 import { wrapText } from '../../pkg/base/wrap-text.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
-import { imageGroup } from './command-names.ts';
+import { type CommandName, imageGroup, isCommand } from './command-names.ts';
 import { commands } from './commands.ts';
 
 const width = 100;
@@ -25,7 +25,7 @@ export function flagDescription({ description, repeats }: FlagRow): string {
   return repeats === true ? `${description} Repeatable.` : description;
 }
 
-export function visibleFlags(command: CommandRow): readonly FlagRow[] {
+export function visibleFlags(command: Pick<CommandRow, 'flags'>): readonly FlagRow[] {
   return command.flags.filter(({ hidden }) => hidden !== true);
 }
 
@@ -35,31 +35,68 @@ export function usageLine(name: string, { usage, flags }: CommandRow): string {
   );
 }
 
-function flagsHelp(command: CommandRow): string {
+function flagsHelp(flags: readonly FlagRow[]): string {
   const syntax = (flag: FlagRow): string => `${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`;
-  return twoColumns(visibleFlags(command).map((flag) => [syntax(flag), flagDescription(flag)]));
+  return twoColumns(flags.map((flag) => [syntax(flag), flagDescription(flag)]));
 }
 
-export function commandHelp(name: string, command: CommandRow): string {
-  const about = wrapped(`${command.summary}. ${command.details ?? ''}`.trim(), 0);
-  const flags = flagsHelp(command);
-  return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags === '' ? '' : `\nFlags:\n${flags}`}`;
+function isCommon({ commonFlags }: CommandRow, { name }: FlagRow): boolean {
+  return commonFlags?.includes(name) ?? true;
+}
+
+function otherFlags(command: CommandRow): readonly FlagRow[] {
+  return visibleFlags(command).filter((flag) => !isCommon(command, flag));
+}
+
+export function commandHelp(name: string, command: CommandRow, showsAll = false): string {
+  const common = visibleFlags(command).filter((flag) => isCommon(command, flag));
+  const others = otherFlags(command);
+  const parts = [
+    `${wrapped(`${command.summary}. ${command.details ?? ''}`.trim(), 0)}\n`,
+    `Usage: ${usageLine(name, command)}\n`,
+  ];
+  if (common.length > 0) parts.push(`Flags:\n${flagsHelp(common)}`);
+  if (others.length > 0) {
+    const hint = `Run "coxswain help --all ${name}" for ${others.length} more flags.\n`;
+    parts.push(showsAll ? `Other flags:\n${flagsHelp(others)}` : hint);
+  }
+  return parts.join('\n');
 }
 
 export const selectionRule =
   'A command takes the cluster that you name, or else that of the current context, or else your only one. A command that loses data never chooses among several, and never against the current context.';
 
+const title = 'Coxswain runs Kubernetes clusters on this host.\n\nUsage: coxswain COMMAND [flags] [NAME]\n';
+const nameWidth = 14;
+
+const dailyCommands: Readonly<Record<string, readonly (CommandName | keyof typeof tools)[]>> = {
+  'Manage clusters': ['create', 'list', 'status', 'stop', 'start', 'delete'],
+  'Run your software': ['kubectl', 'load', 'image build', 'url', 'dashboard'],
+  'Test it': ['checkpoint', 'rollback'],
+  'Find a fault': ['diagnose', 'logs', 'shell', 'doctor'],
+};
+
 export function overview(): string {
-  const rows: readonly (readonly [string, CommandRow])[] = Object.entries(commands);
-  const groups = [...new Set(rows.map(([, { group }]) => group))].map((group) => {
-    const own = rows.filter(([, row]) => row.group === group).map(([name, row]) => [name, row.summary] as const);
-    return `${group}:\n${twoColumns(own, 14)}`;
+  const groups = Object.entries(dailyCommands).map(([group, names]) => {
+    const rows = names.map((name) => [name, isCommand(name) ? commands[name].summary : tools[name]] as const);
+    return `${group}:\n${twoColumns(rows, nameWidth)}`;
+  });
+  const hint = 'Run "coxswain COMMAND --help" for its flags, and "coxswain help --all" for all commands.\n';
+  return [title, ...groups, hint].join('\n');
+}
+
+export function fullOverview(): string {
+  const byGroup = Map.groupBy(Object.entries<CommandRow>(commands), ([, { group }]) => group);
+  const groups = [...byGroup].map(([group, members]) => {
+    const rows = members.map(([name, { summary }]) => [name, summary] as const);
+    return `${group}:\n${twoColumns(rows, nameWidth)}`;
   });
   return [
-    'Coxswain runs Kubernetes clusters on this host.\n\nUsage: coxswain COMMAND [flags] [NAME]\n',
+    title,
     ...groups,
-    `Tools:\n${twoColumns(Object.entries(tools), 14)}`,
+    `Tools:\n${twoColumns(Object.entries(tools), nameWidth)}`,
     `Components:\n  ${wrapped(Object.keys(components).join(', '), 2)}\n`,
+    `Other flags of create:\n${flagsHelp(otherFlags(commands.create))}`,
     `${wrapped(`NAME can also be the path of a state directory. ${selectionRule}`, 0)}\n`,
     'Run "coxswain COMMAND --help" for the flags of a command.\n',
   ].join('\n');

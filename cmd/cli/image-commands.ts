@@ -19,8 +19,8 @@ export async function load(line: CommandLine, session: Session): Promise<void> {
   session.write(describeLoaded(await session.interruptibly(() => cluster.load(sources))));
 }
 
-function imageTable(images: readonly ListedImage[]): string {
-  const allNodes = new Set(images.flatMap(({ nodes }) => nodes));
+function imageTable(images: readonly ListedImage[], allImages: readonly ListedImage[]): string {
+  const allNodes = new Set(allImages.flatMap(({ nodes }) => nodes));
   const nodesCell = (nodes: readonly string[]): string => {
     if (nodes.length === 0) return 'none';
     return nodes.length === allNodes.size ? 'all' : nodes.join(',');
@@ -40,10 +40,11 @@ export async function listImages(line: CommandLine, session: Session): Promise<v
   const format = outputFormat(line, ['json', 'name']);
   // Another command may keep this one waiting, and that message must not get into the list.
   session.printsToStandardError = true;
-  const images = await selectCluster(line, session).cluster.listImages();
+  const allImages = await selectCluster(line, session).cluster.listImages();
+  const images = line.boolean('all') === true ? allImages : allImages.filter(({ source }) => source !== 'built-in');
   if (format === 'json') session.write(`${JSON.stringify(images, undefined, 2)}\n`);
   else if (format === 'name') session.write([...new Set(images.map(({ name }) => `${name}\n`))].join(''));
-  else session.write(imageTable(images));
+  else session.write(imageTable(images, allImages));
 }
 
 export async function tagImage(line: CommandLine, session: Session): Promise<void> {

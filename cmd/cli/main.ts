@@ -1,12 +1,11 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { hostnameOfNode } from '../../pkg/cluster-model/contracts/topology.ts';
 import { withSource, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
 import { createTemporary } from './create-temporary.ts';
 import { dockerEnv } from './docker-env.ts';
-import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
+import { commandHelp, componentsHelp, fullOverview, imageHelp, overview } from './help.ts';
 import { buildImage } from './image-build.ts';
 import { listImages, load, pruneImages, removeImages, tagImage } from './image-commands.ts';
 import { dashboard, kubeconfig, list, logs, setLink, shell } from './inspection.ts';
@@ -21,16 +20,18 @@ import { otherToolsHint } from './other-tools.ts';
 import { imageGroup, isCommand, splitCommand, type CommandName } from './command-names.ts';
 import { create, demo, fork } from './create.ts';
 import { writeNodeImage } from './node-image.ts';
-import { selectCluster } from '../../pkg/cluster/select.ts';
+import { knownNames } from './known-names.ts';
 
-function help({ args }: CommandLine, session: Session): void {
-  if (args.length === 0) return session.write(overview());
+function help(line: CommandLine, session: Session): void {
+  const { args } = line;
+  const showsAll = line.boolean('all') === true;
+  if (args.length === 0) return session.write(showsAll ? fullOverview() : overview());
   const { name: topic, words } = splitCommand(args);
   if (words.length > 0) throw new OptionError(`unexpected argument "${words[0]}"`);
   if (topic === imageGroup) return session.write(imageHelp());
   if (topic === 'components' || topic === 'programs') return session.write(componentsHelp());
   if (!isCommand(topic)) throw new OptionError(`no help for "${topic}"; try "coxswain ${topic} --help"`);
-  session.write(commandHelp(topic, commands[topic]));
+  session.write(commandHelp(topic, commands[topic], showsAll));
 }
 
 const actions: Readonly<Record<CommandName, Action>> = {
@@ -56,10 +57,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
 };
 
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {
-  const clusters = session.clusters();
-  const nodes = async (cluster: string | undefined): Promise<readonly string[]> =>
-    (await clusters.open(selectCluster(clusters, { cluster }).stateDirectory).status()).nodes.map(hostnameOfNode);
-  const found = await complete(words, { clusters: () => clusters.names(), nodes }).catch(() => []);
+  const found = await complete(words, knownNames(session.clusters())).catch(() => []);
   for (const word of found) session.write(`${word}\n`);
 }
 
@@ -95,7 +93,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   }
   try {
     const line = parseCommandLine(commands[name], withoutNoun(name, words));
-    if (line === 'help') return session.write(commandHelp(name, commands[name]));
+    if (line === 'help') return session.write(commandHelp(name, commands[name], words.includes('--all')));
     await session.reporting(async () => actions[name](line, session));
   } catch (err) {
     if (!(err instanceof OptionError)) throw err;

@@ -66,7 +66,7 @@ export function cliReference(): string {
     '# CLI reference',
     '<!-- Generated. To update it, run: UPDATE=1 npx jest cmd/cli/reference.test.ts -->',
     paragraph(
-      '"coxswain COMMAND --help" describes each flag. To turn a boolean flag off, write "--flag=false". The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line or config file.',
+      '"coxswain help --all COMMAND" describes each flag. To turn a boolean flag off, write "--flag=false". The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line or config file.',
     ),
     '## Cluster commands',
     paragraph(

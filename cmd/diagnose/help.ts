@@ -1,3 +1,5 @@
+import { severities } from '../../pkg/diagnosis/model/severity.ts';
+
 export const diagnoseDescription = `Explain why workloads, Services, Ingresses or nodes do not work. It reads any
 cluster through your kubeconfig, and changes nothing. The exit code is 0 without
 errors, 1 with errors, and 2 if the diagnosis could not run.`;
@@ -11,6 +13,12 @@ export const diagnoseFlags: readonly (readonly [string, string])[] = [
   ['--kubeconfig FILE', 'Read this file instead of $KUBECONFIG or ~/.kube/config.'],
   ['--context NAME', 'Use this context instead of the current one.'],
 ];
+
+/** The values that shell completion offers. */
+export const diagnoseFlagValues: Readonly<Record<string, readonly string[]>> = {
+  output: ['text', 'json'],
+  'fail-on': severities,
+};
 
 export const help = `Usage: coxswain diagnose [flags]
 

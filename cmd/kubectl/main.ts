@@ -5,13 +5,14 @@ import { attempt } from '../../pkg/base/errors.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { complete } from '../../pkg/kubectl/complete.ts';
+import { Failure } from '../../pkg/kubectl/failure.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
-import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
+import { chooseContext, defaultServer, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { processTerminal, type ProcessStreams } from '../../pkg/kubectl/host/process-terminal.ts';
 import { findPlugin, runPlugin } from '../../pkg/kubectl/host/plugins.ts';
 import { allowsCredentialPlugin, readPreferences, withDefaultFlags } from './preferences.ts';
-import { selectKubeconfig } from './selected-cluster.ts';
+import { type SelectedKubeconfig, selectKubeconfig } from './selected-cluster.ts';
 
 /** These work without a cluster, and `config` edits the user's own files. */
 function needsNoCluster(argv: readonly string[]): boolean {
@@ -21,12 +22,18 @@ function needsNoCluster(argv: readonly string[]): boolean {
   return isLocal || ownWords.some((word) => /^(--help|-h|--client(=true)?|--local(=true)?)$/.test(word));
 }
 
+function selectCluster(argv: readonly string[]): SelectedKubeconfig | undefined {
+  // Commands and flags can be completed without a cluster.
+  if (argv[0] === '__complete') return attempt(() => selectKubeconfig(argv));
+  return needsNoCluster(argv) ? undefined : selectKubeconfig(argv);
+}
+
 export async function main(argv: readonly string[]): Promise<void> {
   // All requests listen to one signal, and a drain evicts all pods concurrently. Node.js would warn of a leak.
   setMaxListeners(0);
   const stopping = new AbortController();
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
-  const selected = needsNoCluster(argv) ? undefined : selectKubeconfig(argv);
+  const selected = selectCluster(argv);
   if (selected?.kubeconfig !== undefined) process.env['KUBECONFIG'] = selected.kubeconfig;
   process.exitCode = await runInProcess(selected?.argv ?? argv, process, stopping.signal);
 }
@@ -48,7 +55,12 @@ export async function runInProcess(
     const { connection, rest } = splitConnectionFlags(withDefaultFlags(argv, preferences));
     const files = new KubeconfigFiles(connection.text('kubeconfig'));
     const allowsPlugin = (command: string): boolean => allowsCredentialPlugin(preferences, command);
-    const transport = new LazyTransport(() => chooseContext(files, connection, allowsPlugin), clock);
+    const isCompletion = rest[0] === '__complete';
+    const transport = new LazyTransport(() => {
+      const context = chooseContext(files, connection, allowsPlugin);
+      if (isCompletion && context.server === defaultServer) throw new Failure('error: no context is selected');
+      return context;
+    }, clock);
     try {
       const terminal = processTerminal(
         { transport, clock, namespace: namespaceOf(files, connection), context: connection.text('context') },
@@ -59,7 +71,7 @@ export async function runInProcess(
         requiresSameVersion: connection.on('match-server-version'),
         missingContext: missingContextOf(files, connection.text('context')),
       };
-      if (rest[0] !== '__complete') return await runKubectl(rest, { ...terminal, ...chosen }, signal);
+      if (!isCompletion) return await runKubectl(rest, { ...terminal, ...chosen }, signal);
       for (const word of await complete(rest.slice(1), terminal, signal)) terminal.out(`${word}\n`);
       return 0;
     } finally {

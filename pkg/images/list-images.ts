@@ -114,5 +114,5 @@ export function findImages(images: readonly ListedImage[], reference: string): r
   const ids = new Set(byId.map(({ id }) => id));
   if (ids.size === 1) return byId;
   const problem = ids.size === 0 ? `the cluster has no image ${reference}` : `several images have the ID ${reference}`;
-  throw new ClusterError('bad-file', problem, advice`run ${coxswain('image list')} to see the names and IDs`);
+  throw new ClusterError('bad-file', problem, advice`run ${coxswain('image list', '--all')} to see the names and IDs`);
 }

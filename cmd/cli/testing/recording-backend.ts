@@ -19,6 +19,7 @@ type PoweredNode = Omit<ClusterNode, 'isUp' | 'isPaused'> & { isUp: boolean; isP
 const digest = `sha256:${'0123456789abcdef'.repeat(4)}`;
 const outputs: Readonly<Record<string, string>> = {
   find: '/var/log/kubelet.log\n/var/log/wtmp\n/var/log/pods/web/app/0.log\n/var/log/pods/../../escaped\n',
+  ls: 'default.jsonl.gz\nseeded.jsonl.gz\n.seeded.tmp\n',
   curl: '<title>Welcome</title>',
 };
 
@@ -74,6 +75,7 @@ function imageMethods({ host, spec, stateDirectory }: BackendContext, note: Note
       { ...listed, name: 'app:1', nodes: ['m-k8s', 'w1-k8s'] },
       { ...listed, name: 'app:1', nodes: ['w1-k8s'] },
       { ...listed, name: `app@${digest}`, nodes: [] },
+      { ...listed, name: 'pause:1', source: 'built-in', nodes: ['m-k8s', 'w1-k8s'] },
     ],
     tagImage: (reference, name) => note('tagImage', reference, name).then(() => loaded(name)),
     pruneImages: () => note('pruneImages').then(() => ({ names: ['app:1'], bytes: 3_000_000 })),

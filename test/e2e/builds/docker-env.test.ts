@@ -71,7 +71,7 @@ describe('a cluster of coxswain create', () => {
     const context = developer.project({ Dockerfile: 'FROM busybox\nRUN ip route > /routes' });
     await shell(`DOCKER_BUILDKIT=0 docker --log-level=error build -t classic ${context}`);
     expect(await developer.podOutput('classic', 'cat /routes')).toContain('default via 192.168.213.1 ');
-    expect(await developer.coxswain('image', 'list')).toMatch(/busybox:latest .* built-in/);
+    expect(await developer.coxswain('image', 'list', '--all')).toMatch(/busybox:latest .* built-in/);
   });
 
   test('a failed build reports its step, and a container is refused', async () => {

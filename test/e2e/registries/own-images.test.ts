@@ -112,7 +112,7 @@ describe.each([
     const output = await shell(blockOf('docs/images.md', 'coxswain image list'));
     expect(output).toMatch(/docker\.io\/library\/app:1 .* loaded +all\n/);
     expect(output).toContain('removed: docker.io/library/nginx:1.21.4');
-    expect(await host.coxswain(['image', 'ls', '-o', 'name'])).not.toContain('nginx:1.21.4');
+    expect(await host.coxswain(['image', 'ls', '--all', '-o', 'name'])).not.toContain('nginx:1.21.4');
   });
 
   test('a replaced build leaves the nodes, and a pulled image can be tagged for all of them', async () => {

@@ -137,7 +137,7 @@ describe.each([
     ['remove', '--force', 'writer:test'],
     ['tag', 'nginx', 'writer:new'],
   ])('undoes "image %s %s %s"', async (...words) => {
-    const listImages = () => coxswain('image', 'list', '--output=json');
+    const listImages = () => coxswain('image', 'list', '--all', '--output=json');
     const before = await listImages();
     await coxswain('image', ...words);
     await coxswain('rollback');

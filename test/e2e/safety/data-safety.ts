@@ -125,7 +125,7 @@ class Clusters {
     const [volume, objects, images] = await Promise.all([
       this.kubectl(name, 'exec app -- cat /data/text'),
       this.kubectl(name, 'get pod,pvc,pv -o jsonpath={..metadata.uid}{..restartCount}'),
-      this.run('image', 'list', `--name=${name}`, '--output=name'),
+      this.run('image', 'list', '--all', `--name=${name}`, '--output=name'),
     ]);
     return { volume, objects, images };
   }

@@ -11,7 +11,9 @@ export async function userImages(
   cluster: string,
   samples: ReadonlyMap<string, string>,
 ): Promise<Readonly<Record<string, string>>> {
-  const listed = JSON.parse(await user.must('image', 'list', '--name', cluster, '-o', 'json')) as ListedImage[];
+  const listed = JSON.parse(
+    await user.must('image', 'list', '--all', '--name', cluster, '-o', 'json'),
+  ) as ListedImage[];
   const allNodes = [...new Set(listed.flatMap(({ nodes }) => nodes))];
   const ofUser = listed.filter(({ source }) => source !== 'built-in' && source !== 'replaced');
   for (const { name, nodes } of ofUser) expect({ name, nodes }).toEqual({ name, nodes: allNodes });

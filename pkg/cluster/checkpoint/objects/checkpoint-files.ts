@@ -12,12 +12,12 @@ import { advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage, ignoreErrno } from '../../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { checkpointExtension, checkpointNames } from './checkpoint-names.ts';
 import { type CheckpointStorage, type SavedObjects, unknownCheckpointError } from './checkpoint-storage.ts';
 import type { ObjectStore, StoreEntry } from './object-store.ts';
 
 const formatName = 'coxswain-checkpoint';
 const formatVersion = 4;
-const extension = '.jsonl.gz';
 
 interface Header extends Omit<SavedObjects, 'entries'> {
   readonly format: string;
@@ -96,7 +96,7 @@ export class CheckpointFiles implements CheckpointStorage {
   }
 
   #path(name: string): string {
-    return path.join(this.#directory, name + extension);
+    return path.join(this.#directory, name + checkpointExtension);
   }
 
   async #listFiles(): Promise<readonly string[]> {
@@ -104,8 +104,7 @@ export class CheckpointFiles implements CheckpointStorage {
   }
 
   async listNames(): Promise<readonly string[]> {
-    const files = (await this.#listFiles()).filter((file) => file.endsWith(extension));
-    return files.map((file) => path.basename(file, extension));
+    return checkpointNames(await this.#listFiles());
   }
 
   async #require(name: string): Promise<void> {
