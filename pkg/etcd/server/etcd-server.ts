@@ -392,8 +392,6 @@ export class EtcdServer implements NodeListener {
     );
     if (this.state.store.counts.puts > puts || request.lease_grant !== undefined) this.onGrowth();
     if (request.cluster_member_attr_set !== undefined) this.#reportMembership();
-    // Early builds of 1.36.0 cannot apply this request, so take a snapshot that includes its effect.
-    if (request.raise_revision !== undefined) this.#startSnapshot();
   }
   /**
    * Applies all changes of an entry or, when one is not valid, none. All members decide alike, because their member
