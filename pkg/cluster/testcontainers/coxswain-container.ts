@@ -15,7 +15,7 @@ import { methodsWithClusterErrors, withClusterErrors } from '../../base/library-
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { fileOfArchive } from '../drivers/docker/container-files.ts';
-import { formerImage } from '../drivers/docker/image-names.ts';
+import { localImage } from '../drivers/docker/image-names.ts';
 import { ensureNodeImage } from '../drivers/docker/node-image.ts';
 import { officialImage } from '../drivers/docker/pull-image.ts';
 import { rangesOf } from '../../cluster-model/config/address-ranges.ts';
@@ -66,16 +66,16 @@ const startupMs = 120_000;
 
 /** A single-node Kubernetes cluster in one container, which runs real pods. */
 export class CoxswainContainer extends GenericContainer {
-  readonly #image: string;
+  readonly #hasOwnImage: boolean;
   #flags: readonly string[] = [];
   #fastTimers: boolean | undefined;
   #saved: string | undefined;
   #registryLogins: readonly string[] = [];
   #versionFlags: readonly string[] = [];
   /** By default, uses the node image of this release, which the first start pulls or builds. */
-  constructor(image: string = formerImage) {
-    super(image);
-    this.#image = image;
+  constructor(image?: string) {
+    super(image ?? localImage);
+    this.#hasOwnImage = image !== undefined;
     const { CapAdd, ...hostConfig } = nodeContainer.HostConfig;
     Object.assign(this.hostConfig, hostConfig);
     this.withAddedCapabilities(...CapAdd)
@@ -132,7 +132,7 @@ export class CoxswainContainer extends GenericContainer {
     const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
     const dockerode = await connectEngine();
-    if (this.#image === formerImage) {
+    if (!this.#hasOwnImage) {
       const image = await ensureNodeImage(dockerode, {
         ...ownInstallation(),
         stateDirectory: path.resolve(defaultStateDirectory),

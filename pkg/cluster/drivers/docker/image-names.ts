@@ -9,7 +9,7 @@ import { bundleRelease } from '../../../rootfs/bundle-files.ts';
 
 /** The image that was built last. No public registry can serve this name. */
 export const localImage = 'localhost/coxswain:latest';
-/** Its name in release 2.1.0. It is never pulled, because Coxswain does not own that namespace of Docker Hub. */
+/** Releases up to 3.0.0 also gave it this name. */
 export const formerImage = `coxswain/node:${formerImageTag}`;
 /** The image and its containers have this label. Its value is the result of `imageInputs`. */
 export const inputsLabel = 'io.coxswain.inputs';

@@ -26,7 +26,7 @@ import { bundleRelease, provideNodeCommands } from '../../../rootfs/bundle-files
 import { pathVariable } from '../../../rootfs/image-build.ts';
 import { nodePackageName, type NodePackageManifest } from '../../../rootfs/node-package.ts';
 import { bundleCommands, cacheFiles, cacheOf, layoutOf } from '../../../cluster-model/state/layout.ts';
-import { formerImage, imageInputs, inputsLabel, localImage, nodeImageName } from './image-names.ts';
+import { imageInputs, inputsLabel, localImage, nodeImageName } from './image-names.ts';
 
 export const imageScript = `${imageScriptsDirectory}/docker/cluster-container.sh`;
 const nodePackage = `${imagePackagesDirectory.slice(1)}/${nodePackageName}`;
@@ -100,7 +100,7 @@ async function writeImage(build: ImageBuild, work: string): Promise<OciLayout> {
   const layers = [await image.addLayerFile(layer), await image.addLayer(settingsLayer(build, layout, manifest))];
   const inputs = await imageInputs(build);
   const config = { ...imageConfig, Labels: { [inputsLabel]: inputs } };
-  await image.addImage([nodeImageName(inputs), localImage, formerImage], config, layers);
+  await image.addImage([nodeImageName(inputs), localImage], config, layers);
   return image;
 }
 
