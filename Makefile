@@ -24,7 +24,7 @@ CLUSTER := --state-dir=.coxswain $(call value_flag,DRIVER,driver)
 SETTINGS := $(strip --preset=tutorial $(VERSION_FLAG) $(call value_flag,PORT,api-port) \
   $(call value_flag,CONTROL_PLANES,control-planes) $(call value_flag,WORKERS,workers) $(call switch_flag,QUICK,quick) \
   $(call value_flag,RUNTIME,runtime) $(call value_flag,POD_NETWORK_CIDR,pod-network-cidr) \
-  $(call value_flag,NETWORK,network) $(call switch_flag,UPLINK,offline=false) $(call switch_flag,OFFLINE,offline) \
+  $(call value_flag,NETWORK,network) $(call switch_flag,OFFLINE,offline) \
   $(if $(SKIP_PHASES),--disable=$(subst addon/,,$(SKIP_PHASES))) $(if $(FROM),--from='$(FROM)'))
 
 # Every target outside dist is phony.
