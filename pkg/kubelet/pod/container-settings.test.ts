@@ -93,7 +93,7 @@ test("a service named kubernetes in the pod's namespace replaces the API's, in e
     expect(serviceEnvironment(servicesForPod(services, 'shop', true)).get('KUBERNETES_SERVICE_HOST')).toBe('10.96.0.7');
 });
 
-const sandboxOf = (spec: Partial<Pod['spec']>): ReturnType<typeof sandboxConfig> =>
+const sandboxOf = (spec: Partial<Pod['spec']>, mappedIds?: number): ReturnType<typeof sandboxConfig> =>
   sandboxConfig({
     pod: pod(spec),
     attempt: 0,
@@ -103,6 +103,7 @@ const sandboxOf = (spec: Partial<Pod['spec']>): ReturnType<typeof sandboxConfig>
     hostname: 'p',
     userNamespace: { mode: 'NODE' },
     rules: { cpuQuota: true },
+    mappedIds,
   });
 
 test("the sandbox gets the totals of the pod's containers, and its overhead separately", () => {
@@ -122,6 +123,20 @@ test('the sandbox allows privileged ephemeral containers, keeps dots in interfac
   });
   expect(config.linux.security_context.privileged).toBe(true);
   expect([config.port_mappings, config.linux.sysctls]).toEqual([[], { 'net.ipv4.conf.eth0/100.rp_filter': '1' }]);
+});
+
+test.each([
+  ['0 2147483647', 65_537, '0 65536'],
+  ['0\t2147483647', 1, '0 0'],
+  ['100 200', 65_537, '100 200'],
+  ['100000 200000', 65_537, undefined],
+  ['1 0', 1, undefined],
+  ['0 2147483647', 2 ** 32 - 1, '0 2147483647'],
+  ['everyone', 65_537, 'everyone'],
+])('the groups "%s" for ping become, on a node with %i IDs, %s', (value, mappedIds, expected) => {
+  const name = 'net.ipv4.ping_group_range';
+  const { sysctls } = sandboxOf({ securityContext: { sysctls: [{ name, value }] } }, mappedIds).linux;
+  expect(sysctls?.[name]).toBe(expected);
 });
 
 describe('security context', () => {

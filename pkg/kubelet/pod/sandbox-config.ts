@@ -9,7 +9,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ContainerConfig, SandboxConfig } from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { type QuotaRules, sandboxResources } from './resources.ts';
-import { sandboxSysctls } from './sysctls.ts';
+import { sandboxSysctls, withMappedGroups } from './sysctls.ts';
 
 export interface DnsConfig {
   readonly servers: readonly string[];
@@ -27,6 +27,7 @@ export interface SandboxInputs {
   readonly userNamespace: UserNamespace;
   readonly rules: QuotaRules;
   readonly defaultSysctls?: Readonly<Record<string, string>>;
+  readonly mappedIds?: number | undefined;
 }
 
 /** Returns namespace_name_uid, the name of the pod's log directory. */
@@ -78,13 +79,14 @@ export function sandboxConfig({
   userNamespace,
   rules,
   defaultSysctls = {},
+  mappedIds,
 }: SandboxInputs): SandboxConfig {
   const { spec } = pod;
   const security = spec.securityContext;
   // containerd checks a privileged container against the sandbox configuration that is sent with it.
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const privileged = containers.some(({ securityContext }) => securityContext?.privileged === true);
-  const sysctls = sandboxSysctls(pod, defaultSysctls);
+  const sysctls = withMappedGroups(sandboxSysctls(pod, defaultSysctls), mappedIds);
   const ports = spec.containers
     .flatMap(({ ports: list }) => list ?? [])
     .filter(({ hostPort }) => (hostPort ?? 0) > 0 && spec.hostNetwork !== true);

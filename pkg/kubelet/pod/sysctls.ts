@@ -81,6 +81,17 @@ export function pingSysctls(mappedIds: number | undefined): Sysctls {
   return { [pingGroupRange]: `0 ${mappedIds - 1}` };
 }
 
+/** Removes the groups that the node lacks from the range for ICMP sockets. No process can have them. */
+export function withMappedGroups(sysctls: Sysctls, mappedIds: number | undefined): Sysctls {
+  const { [pingGroupRange]: range = '', ...others } = sysctls;
+  const bounds = /^\s*(\d+)\s+(\d+)\s*$/.exec(range);
+  if (bounds === null || mappedIds === undefined) return sysctls;
+  const first = Number(bounds[1]);
+  const last = Math.min(Number(bounds[2]), mappedIds - 1);
+  // A new network namespace starts with the empty range.
+  return first > last ? others : { ...others, [pingGroupRange]: `${first} ${last}` };
+}
+
 /** Whether the sysctl belongs to a namespace that the pod does not share with the node. */
 function isPrivate(name: string, { hostIPC, hostNetwork, hostUsers }: Pod['spec']): boolean {
   if (name.startsWith('user.')) return hostUsers === false;

@@ -294,6 +294,7 @@ export class PodRuntime {
       userNamespace: await userNamespaces.of(inputs.pod, async () => runtimeHandler(inputs.pod, objects)),
       rules: this.#deps.rules,
       defaultSysctls: this.#deps.defaultSysctls,
+      mappedIds: this.#deps.security.mappedIds,
     });
   }
 
