@@ -209,7 +209,7 @@ export type Action =
   /** Describes the client to the backend. `isNginx` also applies nginx's limits and its other headers. */
   | { readonly kind: 'forward'; readonly isNginx: boolean }
   /** Mirrors all requests, or a fraction of them, and ignores the response. */
-  | { readonly kind: 'mirror'; readonly url: string; readonly share: number }
+  | { readonly kind: 'mirror'; readonly address: string; readonly share: number }
   | { readonly kind: 'allow-from'; readonly ranges: readonly string[] }
   | { readonly kind: 'deny-from'; readonly ranges: readonly string[]; readonly except?: readonly string[] }
   /** Sets the variables that describe the rule of an Ingress. */

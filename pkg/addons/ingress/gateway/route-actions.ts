@@ -121,7 +121,7 @@ function mirrorActions(
     );
   else if (share > 0) {
     const host = address.includes(':') ? `[${address}]` : address;
-    return [{ kind: 'mirror', url: `http://${host}:${found.port.port}`, share }];
+    return [{ kind: 'mirror', address: `${host}:${found.port.port}`, share }];
   }
   return [];
 }

@@ -29,6 +29,7 @@ export function backendRules({ actions = [], ...backend }: Backend, config: Conf
     ...(deadlineMs === undefined
       ? []
       : ['filter lua.deadline', `http-request set-var(txn.deadline_ms) int(${Math.min(deadlineMs, noTimeoutMs)})`]),
+    ...(actions.some(({ kind }) => kind === 'mirror') ? ['filter lua.mirror-body'] : []),
     ...(backend.endsWithClient === true ? ['option abortonclose'] : []),
     ...timeout('connect', connectTimeoutMs),
     ...timeout('tunnel', tunnelTimeoutMs),
@@ -95,10 +96,7 @@ function rulesOf(action: Action, backend: Backend, config: ConfigFiles): readonl
       return [replacePrefix(action.prefix, action.value)];
     case 'mirror': {
       const share = action.share >= 1 ? '' : ` if { rand(1000000) lt ${Math.round(action.share * 1_000_000)} }`;
-      return [
-        'http-request wait-for-body time 1s if { req.body_size gt 0 }',
-        `http-request lua.mirror ${word(action.url)}${share}`,
-      ];
+      return [`http-request lua.mirror ${word(action.address)}${share}`];
     }
     case 'allow-from':
       return [...anyOf('allowed-source', 'src', action.ranges), `${deny} unless allowed-source`];

@@ -2,29 +2,12 @@
  * The actions that HAProxy's rules cannot express. HAProxy continues after an error in an action, so one that checks
  * access reports success in a variable.
  */
+import { mirrorScript } from './mirror-script.ts';
 
 /** Marks a request of the script, to an authentication service or for an error page, and names its backend. */
 export const authHeader = 'x-coxswain-auth';
 /** How many Set-Cookie headers of an authentication service reach the client. */
 export const authCookiesMax = 4;
-
-/** Runs in the background, so the client never waits for the mirrored request. */
-const mirror = `core.register_action("mirror", { "http-req" }, function(txn, url)
-  local method, path, body = string.lower(txn.sf:method()), txn.sf:pathq(), txn.f:req_body()
-  local headers = {}
-  for name, values in pairs(txn.http:req_get_headers()) do
-    if name ~= "content-length" and name ~= "connection" then
-      local list = {}
-      for _, value in pairs(values) do list[#list + 1] = value end
-      headers[name] = list
-    end
-  end
-  core.register_task(function()
-    local client = core.httpclient()
-    local send = client[method]
-    if send then send(client, { url = url .. path, headers = headers, body = body, timeout = 5000 }) end
-  end)
-end, 1)`;
 
 /** Computes the path that most servers would see, for routing. The request is unchanged. */
 const normalizePath = `core.register_action("normalize-path", { "http-req" }, function(txn)
@@ -354,7 +337,7 @@ core.register_action("check-certificate", { "http-req" }, function(txn, ca, dept
 end, 3)`;
 
 const parts = [
-  mirror,
+  mirrorScript,
   normalizePath,
   limitRequests,
   limitBody,
