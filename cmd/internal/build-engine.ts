@@ -4,6 +4,7 @@ import { runMain } from '../../pkg/base/main.ts';
 import { openBackend } from '../../pkg/cluster/drivers/drivers.ts';
 import { clusterPruneAdvice } from '../../pkg/cluster/drivers/namespaces/backend/prune-images.ts';
 import { runEngineService } from '../../pkg/builder/engine/engine-service.ts';
+import { substitutesRoot } from '../../pkg/cluster-model/config/component-settings.ts';
 import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
 import { ownInstallation } from '../../pkg/host/package-directory.ts';
 import { volumeMount } from '../../pkg/cluster/drivers/docker/container-config.ts';
@@ -30,9 +31,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         nodes: async () => (await cluster.status()).nodes,
         pruneAdvice: () => clusterPruneAdvice(stateDirectory).then((text) => text && format(text)),
         isClusterOfClients: (socket) => tilt.isThisCluster(socket),
-        substitutesRoot: cluster.spec.extraArgs.some(
-          ({ component, name, value }) => component === 'kubelet' && name === 'substitute-root' && value !== 'false',
-        ),
+        substitutesRoot: substitutesRoot(cluster.spec),
         load: (layout) => cluster.load([layout]),
       },
       signal,

@@ -31,7 +31,7 @@ adapt_to_one_id() {
   [ ! -e /etc/user-switches.bpf ] || filter=/etc/user-switches.bpf
   if [ "$user" != 0 ] && [ -n "$filter" ]; then
     echo "cannot run this step as user $user, because your user has no subordinate IDs" >&2
-    echo 'run "coxswain doctor" for the fix, or create the cluster with --arg=kubelet:--substitute-root=true' >&2
+    echo 'run "coxswain doctor" for the fix, or create the cluster with --substitute-root' >&2
     exit 1
   fi
   # /dev/pts cannot belong to the group "tty".

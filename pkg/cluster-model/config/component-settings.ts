@@ -44,6 +44,7 @@ export interface KubeadmPatch {
 export interface ComponentSettings {
   readonly kubernetesVersion?: KubernetesVersion | undefined;
   readonly fastTimers?: boolean | undefined;
+  readonly substituteRoot?: boolean | undefined;
   readonly featureGates?: Readonly<Record<string, boolean>> | undefined;
   readonly extraArgs?: readonly ComponentArg[] | undefined;
   readonly extraVolumes?: readonly ComponentVolume[] | undefined;
@@ -74,14 +75,26 @@ export const fastTimersArgs: readonly ComponentArg[] = [
   { component: 'kubelet', name: 'fast-timers', value: 'true' },
 ];
 
+const substituteRootArg: ComponentArg = { component: 'kubelet', name: 'substitute-root', value: 'true' };
+
+/** Whether the kubelets get `--substitute-root`, from the setting or as an extra flag. */
+export function substitutesRoot(settings: ComponentSettings): boolean {
+  const value = lastArg(settings, substituteRootArg.component, substituteRootArg.name);
+  return value === undefined ? settings.substituteRoot === true : value !== 'false';
+}
+
 /** All extra flags of a component, including its feature gates. */
 export function argsOf(
   settings: ComponentSettings,
   component: ComponentName,
   node?: string,
 ): readonly Pick<ComponentArg, 'name' | 'value'>[] {
-  const { featureGates = {}, fastTimers = false } = settings;
-  const extraArgs = [...(fastTimers ? fastTimersArgs : []), ...(settings.extraArgs ?? [])];
+  const { featureGates = {}, fastTimers = false, substituteRoot = false } = settings;
+  const extraArgs = [
+    ...(fastTimers ? fastTimersArgs : []),
+    ...(substituteRoot ? [substituteRootArg] : []),
+    ...(settings.extraArgs ?? []),
+  ];
   const gates = Object.entries(featureGates);
   const versions = [...new Set(gates.flatMap(([name, isOn]) => (isOn ? apiVersionsOfGate(name) : [])))];
   // kube-proxy gets only its own gates, because a flag makes its DaemonSet roll out again.

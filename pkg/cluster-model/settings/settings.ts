@@ -73,6 +73,13 @@ export const settings = {
     default: false,
     description: 'Shorten back-offs, the delays of probes, and unused grace periods; intended for tests.',
   }),
+  substituteRoot: setting({
+    ...ofCluster,
+    flag: 'substitute-root',
+    type: boolean,
+    default: false,
+    description: 'Without subordinate IDs, run every container as root, whatever user it asks for.',
+  }),
   mounts: setting({
     ...ofHost,
     flag: 'mount',

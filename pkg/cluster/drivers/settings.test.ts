@@ -27,6 +27,7 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
   etcdMembers: 1,
   quick: true,
   fastTimers: true,
+  substituteRoot: true,
   mounts: [{ hostPath: '/src', nodePath: '/src', readOnly: true }],
   ports: [{ listenAddress: '127.0.0.1', hostPort: 8080, node: 'm-k8s', containerPort: 80, protocol: 'TCP' }],
   hostLoopbackPorts: [5432],

@@ -39,8 +39,9 @@ test('without a registry the cluster is offline, unless the user has ruled that 
 
 test('without subordinate IDs, the official nginx runs as root', async () => {
   host.hasIdMapTools = false;
-  expect(await settings({})).toEqual({ extraArgs: [{ component: 'kubelet', name: 'substitute-root', value: 'true' }] });
+  expect(await settings({})).toEqual({ substituteRoot: true });
   expect(lines[0]).toContain('--substitute-root');
+  expect(await settings({ substituteRoot: false })).toEqual({ substituteRoot: false });
 });
 
 test('an offline demo asks no registry', async () => {

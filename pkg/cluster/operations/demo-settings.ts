@@ -1,5 +1,6 @@
 /** The demo must work on any host, so its new cluster gets the substitutes that other clusters get only on request. */
 import { isOfflineEnvironment } from '../../cluster-model/config/cluster-settings.ts';
+import { lastArg } from '../../cluster-model/config/component-settings.ts';
 import { type ClusterSpec, hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { hasIdMapTools, isRoot, subordinateRanges } from '../../host/user-namespace.ts';
@@ -32,9 +33,9 @@ export async function demoSettings(spec: ClusterSpec, { env, print }: DemoSettin
     print("This host cannot pull nginx, so the demo's cluster gets --offline and uses the built-in image.");
     return { ...spec, offline: true };
   }
-  const { extraArgs = [] } = spec;
-  if (!lacksSubordinateIds() || extraArgs.some(({ name }) => name === 'substitute-root')) return spec;
-  print("Your user has no subordinate IDs, so the demo's cluster gets --arg=kubelet:--substitute-root=true.");
+  const hasChosen = (spec.substituteRoot ?? lastArg(spec, 'kubelet', 'substitute-root')) !== undefined;
+  if (hasChosen || !lacksSubordinateIds()) return spec;
+  print("Your user has no subordinate IDs, so the demo's cluster gets --substitute-root.");
   print('On a node with one ID, every container then runs as root, whatever user it asks for.');
-  return { ...spec, extraArgs: [...extraArgs, { component: 'kubelet', name: 'substitute-root', value: 'true' }] };
+  return { ...spec, substituteRoot: true };
 }

@@ -31,8 +31,7 @@ export function missingIdsAdvice(mappedIds: number): string {
   return 'the node has only the ID 0, because your user has no subordinate IDs. As root on the host, install uidmap and run "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 USER", and then create the cluster again';
 }
 
-export const substituteRootAdvice =
-  '. To run such containers as root instead, create it with --arg=kubelet:--substitute-root=true';
+export const substituteRootAdvice = '. To run such containers as root instead, create it with --substitute-root';
 
 /** Returns the user and the groups of a container that the node lacks, such as "user 1000". */
 function unmappedIds(security: LinuxContainerSecurityContext, mappedIds: number): readonly string[] {

@@ -34,7 +34,7 @@ describe.each([
   {
     who: 'a user with one ID, on WSL',
     traits: 'user noatime',
-    flags: ['--quick', '--arg=kubelet:--substitute-root=true'],
+    flags: ['--quick', '--substitute-root'],
     downloads: false,
   },
   { who: 'root', traits: 'noatime', flags: ['--quick'], downloads: false },
