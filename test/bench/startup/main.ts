@@ -8,11 +8,13 @@ import { errorMessage } from '../../../pkg/base/errors.ts';
 import { measureCreation, measureCreationAndRestore, measureInstallation, type Round } from './measure.ts';
 import { createCommands, MeasuredCluster, type StartCommand } from './measured-cluster.ts';
 import { measureOperator, operatorInputs } from './operator.ts';
-import { type Figures, print, printFigures } from './report.ts';
-import { UpstreamCluster } from './upstream/upstream-cluster.ts';
+import { type Figures, print } from './report.ts';
+import { compareSides, type Side } from './rounds.ts';
+import { onNewCluster, prepareCluster, selectedModes, type Mode } from './sides.ts';
+import { onUpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const { BASELINE, CHECKOUT, COMMAND = 'create', FLAGS, PORT, QUICK, IDLE } = process.env;
-const { BENCH_ROUNDS = '1', IMAGES, MANIFESTS, OPERATOR, RESTORE, WORKERS = '0 2' } = process.env;
+const { IMAGES, MANIFESTS, OPERATOR, RESTORE, WORKERS = '0 2' } = process.env;
 const usesArchives = process.env['ARCHIVES'] === '1';
 const hasEmptyCache = usesArchives || process.env['EMPTY_CACHE'] === '1';
 
@@ -22,41 +24,41 @@ const portFlags = PORT === undefined ? [] : [`--api-port=${PORT}`];
 /** A saved file determines the cluster's type, so only a new cluster gets these. */
 const typeFlags = [...(QUICK === undefined ? [] : ['--quick', '--workers=2']), ...wordsOf(FLAGS)];
 
-type Side = (round: Round) => Promise<Figures>;
+const command = COMMAND as StartCommand;
 
-async function measureCheckout(checkout: string, round: Round): Promise<Figures> {
-  const cluster = new MeasuredCluster(checkout, COMMAND as StartCommand, hasEmptyCache);
+function roundOf(number: number, flags: readonly string[]): Round {
+  return { flags, isFirst: number === 1, measuresIdle: IDLE !== '0' };
+}
+
+function measureStart(cluster: MeasuredCluster, round: Round): Promise<Figures> {
+  // The kind command of release 2.1.0 cannot restore a cluster.
+  if (command === 'kind' || RESTORE === '0') return measureCreation(cluster, round);
+  return measureCreationAndRestore(cluster, round, portFlags);
+}
+
+async function measureFirstCluster(checkout: string, round: Round): Promise<Figures> {
+  const cluster = new MeasuredCluster(checkout, command, true);
   try {
-    if (!hasEmptyCache) await cluster.warmCache();
-    if (usesArchives) return await measureInstallation(cluster, round.flags);
-    // The kind command of release 2.1.0 cannot restore a cluster.
-    if (COMMAND === 'kind' || RESTORE === '0') return await measureCreation(cluster, round);
-    return await measureCreationAndRestore(cluster, round, portFlags);
+    return await (usesArchives ? measureInstallation(cluster, round.flags) : measureStart(cluster, round));
   } finally {
     await cluster.close();
   }
 }
 
-async function measureUpstream(workers: number, round: Round): Promise<Figures> {
-  const cluster = await UpstreamCluster.prepare(workers);
-  try {
-    return await measureCreation(cluster, round);
-  } finally {
-    await cluster.close();
+/** `cleanups` gets the removal of what the side keeps between its rounds. */
+async function sideOfCheckout(
+  checkout: string,
+  mode: Mode,
+  flags: readonly string[],
+  cleanups: AsyncDisposableStack,
+): Promise<Side> {
+  const name = `${checkout === '.' ? 'Coxswain' : checkout}, ${mode}`;
+  if (hasEmptyCache) {
+    if (mode !== 'root') throw new Error('MODES cannot be combined with ARCHIVES or EMPTY_CACHE');
+    return { name, measure: (number) => measureFirstCluster(checkout, roundOf(number, flags)) };
   }
-}
-
-/** Measures the sides in turn, so that a change of the host's speed affects both. */
-async function compare(sides: Readonly<Record<string, Side>>, flags: readonly string[]): Promise<void> {
-  const results = new Map<string, Figures[]>();
-  for (let number = 1; number <= Number(BENCH_ROUNDS); number++) {
-    for (const [name, measure] of Object.entries(sides)) {
-      print(`\nRound ${number} of ${name}`);
-      const figures = await measure({ flags, isFirst: number === 1, measuresIdle: IDLE !== '0' });
-      results.set(name, [...(results.get(name) ?? []), figures]);
-    }
-  }
-  printFigures(results);
+  const cluster = cleanups.adopt(await prepareCluster(checkout, mode, command), (prepared) => prepared.close());
+  return { name, measure: (number) => onNewCluster(cluster, () => measureStart(cluster, roundOf(number, flags))) };
 }
 
 async function compareWithUpstream(): Promise<void> {
@@ -67,11 +69,13 @@ async function compareWithUpstream(): Promise<void> {
   if (!/^\d( \d)*$/.test(WORKERS)) throw new Error('WORKERS must be numbers from 0 to 9, such as "0 2"');
   for (const workers of WORKERS.split(' ').map(Number)) {
     print(`\nA control plane node and ${workers} workers`);
-    const sides: Readonly<Record<string, Side>> = {
-      Coxswain: (round) => measureCheckout('.', round),
-      upstream: (round) => measureUpstream(workers, round),
-    };
-    await compare(sides, [...typeFlags, ...portFlags, '--offline', `--workers=${workers}`]);
+    const flags = [...typeFlags, ...portFlags, '--offline', `--workers=${workers}`];
+    await using cleanups = new AsyncDisposableStack();
+    const sides: Side[] = [];
+    for (const mode of selectedModes()) sides.push(await sideOfCheckout('.', mode, flags, cleanups));
+    const measure = (number: number): Promise<Figures> =>
+      onUpstreamCluster(workers, (cluster) => measureCreation(cluster, roundOf(number, flags)));
+    await compareSides(sides, [{ name: 'upstream', measure }]);
   }
 }
 
@@ -81,7 +85,7 @@ async function compareInstallationWithRestore(): Promise<void> {
     throw new Error('OPERATOR cannot be combined with BASELINE, CHECKOUT, COMMAND, ARCHIVES or EMPTY_CACHE');
   }
   const inputs = await operatorInputs(wordsOf(MANIFESTS), wordsOf(IMAGES));
-  await compare({ [OPERATOR]: ({ flags }) => measureOperator(inputs, flags) }, typeFlags);
+  await compareSides([{ name: OPERATOR, measure: () => measureOperator(inputs, typeFlags) }], []);
 }
 
 async function main(): Promise<void> {
@@ -90,11 +94,14 @@ async function main(): Promise<void> {
   if (BASELINE !== undefined) return compareWithUpstream();
   // Otherwise the times would include a pull from Docker Hub. The kind command has no flag for this.
   process.env['COXSWAIN_OFFLINE'] ??= '1';
-  const sides: Record<string, Side> = {};
-  for (const checkout of ['.', ...wordsOf(CHECKOUT)]) {
-    sides[checkout] = (round) => measureCheckout(checkout, round);
+  const flags = [...typeFlags, ...portFlags];
+  for (const mode of selectedModes()) {
+    await using cleanups = new AsyncDisposableStack();
+    const side = await sideOfCheckout('.', mode, flags, cleanups);
+    const baselines: Side[] = [];
+    for (const checkout of wordsOf(CHECKOUT)) baselines.push(await sideOfCheckout(checkout, mode, flags, cleanups));
+    await compareSides([side], baselines);
   }
-  await compare(sides, [...typeFlags, ...portFlags]);
 }
 
 main().catch((err: unknown) => {

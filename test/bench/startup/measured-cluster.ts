@@ -8,6 +8,7 @@ import { SystemRandom } from '../../../pkg/base/random.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
+import { repository } from '../../support/checkout.ts';
 import type { Contender } from './contender.ts';
 import { StartupMeter } from './meter.ts';
 
@@ -19,10 +20,13 @@ export const createCommands = {
 } as const;
 export type StartCommand = keyof typeof createCommands;
 
-/**
- * A temporary cluster of one built checkout. Each checkout has its own cache, because a cache holds only one build. A
- * host's first cluster gets an empty one.
- */
+/** Each checkout has its own cache, because a cache holds only one build. Another checkout may be read-only. */
+export function cacheOfCheckout(checkout: string): string {
+  const directory = path.resolve(checkout);
+  return path.join(repository, directory === repository ? '.cache' : `.cache/beside-${path.basename(directory)}`);
+}
+
+/** A temporary cluster of one built checkout. A host's first cluster gets an empty cache. */
 export class MeasuredCluster implements Contender {
   /** /tmp is often another file system than the cache, which would then be copied instead of linked. */
   readonly directory = mkdtempSync('/var/tmp/startup-');
@@ -35,7 +39,7 @@ export class MeasuredCluster implements Contender {
   #program: string;
   constructor(checkout: string, command: StartCommand, isFirstOfHost: boolean, cache?: string) {
     this.#checkout = checkout;
-    this.#cache = cache ?? path.resolve(isFirstOfHost ? this.directory : checkout, '.cache');
+    this.#cache = cache ?? (isFirstOfHost ? path.join(this.directory, '.cache') : cacheOfCheckout(checkout));
     this.#program = path.resolve(checkout, 'dist/coxswain/start.cjs');
     this.#command = command;
     this.#isNamed = command !== 'up';
@@ -59,17 +63,16 @@ export class MeasuredCluster implements Contender {
   }
 
   async #run(words: readonly string[], isMeasured = false): Promise<void> {
-    const command = [this.#program, ...words];
-    const [program, args] = isMeasured
-      ? ['sh', this.meter.measured([process.execPath, ...command])]
-      : [process.execPath, command];
+    const command = this.command(words);
+    const [program = '', ...args] = isMeasured ? ['sh', ...this.meter.measured(command)] : command;
     await promisify(execFile)(program, args, { cwd: this.directory, env: this.env });
   }
 
   /** Runs a `coxswain` command for this cluster. */
   async run(words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<void> {
     const options = { cwd: this.directory, env: { ...this.env, ...env } };
-    await promisify(execFile)(process.execPath, [this.#program, ...words], options);
+    const [program = '', ...args] = this.command(words);
+    await promisify(execFile)(program, args, options);
   }
 
   async create(flags: readonly string[]): Promise<ApiClient> {

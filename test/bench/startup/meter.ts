@@ -32,7 +32,7 @@ export function startedTasks(): number {
 
 /**
  * Measures every process that a command starts. The nodes are in the cluster's cgroup. The CLI, kubeadm and the port
- * forwarder are not, so the command runs in a second cgroup.
+ * forwarder are not, so the command runs in a second cgroup. The nodes of a user who may create no cgroups stay in it.
  */
 export class StartupMeter implements Meter {
   readonly #own = path.join(root, `coxswain-bench-${randomUUID()}`);
@@ -56,7 +56,8 @@ export class StartupMeter implements Meter {
   }
 
   cpuSeconds(): number {
-    return cpuSecondsOf(this.#cluster) + cpuSecondsOf(this.#own) - this.#beforeSeconds;
+    const nodeSeconds = existsSync(this.#cluster) ? cpuSecondsOf(this.#cluster) : 0;
+    return nodeSeconds + cpuSecondsOf(this.#own) - this.#beforeSeconds;
   }
 
   programs(): readonly ProgramUsage[] {

@@ -43,17 +43,25 @@ function medianAndRange(values: readonly number[]): string {
   return `${median(values).toFixed(2)}${range}`;
 }
 
+/** Returns the median of a figure's ratios within each round, which a change of the host's speed affects least. */
+export function medianRatio(name: string, rounds: readonly Figures[], baseline: readonly Figures[]): number {
+  const ratios = rounds.map((figures, round) => (figures[name] ?? NaN) / (baseline[round]?.[name] ?? NaN));
+  return median(ratios.filter((ratio) => Number.isFinite(ratio)));
+}
+
 /** Prints the median and range of each figure. Each later side is followed by the first side's ratio to it. */
 export function printFigures(results: ReadonlyMap<string, readonly Figures[]>): void {
   const [firstName = '', ...otherNames] = results.keys();
   print('');
   printRow('', [firstName, ...otherNames.flatMap((name) => [name, 'ratio'])]);
-  const sides = [...results.values()];
-  for (const name of Object.keys(sides[0]?.[0] ?? {})) {
-    const [first = [], ...others] = sides.map((rounds) => rounds.flatMap((figures) => figures[name] ?? []));
-    const otherCells = others.flatMap((values) => {
-      return values.length === 0 ? ['', ''] : [medianAndRange(values), (median(first) / median(values)).toFixed(2)];
+  const [first = [], ...others] = results.values();
+  for (const name of Object.keys(first[0] ?? {})) {
+    const summary = (rounds: readonly Figures[]): string =>
+      medianAndRange(rounds.flatMap((figures) => figures[name] ?? []));
+    const otherCells = others.flatMap((rounds) => {
+      const ratio = medianRatio(name, first, rounds);
+      return [summary(rounds), Number.isNaN(ratio) ? '' : ratio.toFixed(3)];
     });
-    printRow(name, [medianAndRange(first), ...otherCells]);
+    printRow(name, [summary(first), ...otherCells]);
   }
 }

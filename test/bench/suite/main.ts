@@ -1,21 +1,27 @@
 /**
- * Measures the steps of an end-to-end suite on three nodes: with default settings, with --fast-timers, and on upstream's
- * components. Needs root. ONLY selects among these sides, CHECKOUT adds another built checkout, and WAITS=0 leaves out
- * the steps that wait for timers.
+ * Measures the start of three nodes, their idle cost, and the steps of an end-to-end suite, on quick nodes, on kubeadm
+ * nodes with and without --fast-timers, and on upstream's components. Each round has new clusters. Needs root. ONLY
+ * selects among these sides, CHECKOUT adds another built checkout, and WAITS=0 leaves out the steps that wait for timers.
  */
 import { errorMessage } from '../../../pkg/base/errors.ts';
-import { deployApp, waitForApp } from '../startup/app.ts';
 import type { Contender } from '../startup/contender.ts';
-import { MeasuredCluster } from '../startup/measured-cluster.ts';
+import { measureCreation } from '../startup/measure.ts';
 import type { Meter } from '../startup/meter.ts';
-import { type Figures, print, printFigures } from '../startup/report.ts';
-import { UpstreamCluster } from '../startup/upstream/upstream-cluster.ts';
+import { type Figures, print } from '../startup/report.ts';
+import { compareSides, type Side } from '../startup/rounds.ts';
+import { onNewCluster, prepareCluster, selectedModes, type Mode } from '../startup/sides.ts';
+import { onUpstreamCluster } from '../startup/upstream/upstream-cluster.ts';
 import { prepareWaits, prepareWork, type Steps } from './steps.ts';
 
-const { BENCH_ROUNDS = '3', CHECKOUT, ONLY = 'default fast-timers upstream', WAITS } = process.env;
+const { CHECKOUT, IDLE, ONLY = 'quick kubeadm fast-timers upstream', WAITS } = process.env;
 const workers = 2;
+const flagsOfKinds = new Map([
+  ['quick', ['--quick']],
+  ['kubeadm', []],
+  ['fast-timers', ['--fast-timers']],
+]);
 /** The kernel shortens the name of a process to 15 characters. */
-const components = ['kube-apiserver', 'kubelet', 'etcd', 'kube-controller', 'kube-scheduler', 'containerd'];
+const components = 'single-node kube-apiserver kubelet etcd kube-controller kube-scheduler containerd'.split(' ');
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
@@ -42,8 +48,8 @@ async function timeSteps(steps: Steps): Promise<Figures> {
   return figures;
 }
 
-async function measureRound({ kubeconfig, meter }: Contender, round: number): Promise<Figures> {
-  const steps = await prepareWork(kubeconfig, `work-${round}`);
+async function measureSteps({ kubeconfig, meter }: Contender): Promise<Figures> {
+  const steps = await prepareWork(kubeconfig, 'work');
   const cpuBefore = cpuFigures(meter);
   const work = await timeSteps(steps);
   const cpu = Object.entries(cpuFigures(meter)).map(
@@ -56,50 +62,50 @@ async function measureRound({ kubeconfig, meter }: Contender, round: number): Pr
     'Memory afterwards, MB': sum(meter.programs().map(({ pssMb }) => pssMb)),
   };
   if (WAITS === '0') return figures;
-  const waits = await timeSteps(await prepareWaits(kubeconfig, `waits-${round}`));
+  const waits = await timeSteps(await prepareWaits(kubeconfig, 'waits'));
   return { ...figures, ...waits, 'All fourteen, s': sum(Object.values({ ...work, ...waits })) };
 }
 
-async function prepareSide(side: string): Promise<Contender> {
-  if (side === 'upstream') return UpstreamCluster.prepare(workers);
-  const cluster = new MeasuredCluster(side === CHECKOUT ? side : '.', 'create', false);
-  await cluster.warmCache();
-  return cluster;
+async function measureRound(cluster: Contender, kindFlags: readonly string[], number: number): Promise<Figures> {
+  const flags = ['--offline', `--workers=${workers}`, ...kindFlags];
+  const start = await measureCreation(cluster, { flags, isFirst: number === 1, measuresIdle: IDLE !== '0' });
+  return { ...start, ...(await measureSteps(cluster)) };
 }
 
-async function measureSide(side: string): Promise<readonly Figures[]> {
-  print(`Creating the cluster: ${side}`);
-  const cluster = await prepareSide(side);
-  try {
-    const timerFlags = side === 'fast-timers' ? ['--fast-timers'] : [];
-    const client = await cluster.create(['--offline', `--workers=${workers}`, ...timerFlags]);
-    await deployApp(client);
-    await waitForApp(client, cluster.kubeconfig);
-    client.close();
-    const rounds: Figures[] = [];
-    for (let round = 1; round <= Number(BENCH_ROUNDS); round++) {
-      print(`Round ${round}`);
-      rounds.push(await measureRound(cluster, round));
-    }
-    return rounds;
-  } finally {
-    await cluster.close();
-  }
+/** Returns a side for each kind of cluster. `cleanups` gets the removal of what they keep between their rounds. */
+async function sidesOfCheckout(
+  checkout: string,
+  mode: Mode,
+  kinds: readonly string[],
+  cleanups: AsyncDisposableStack,
+): Promise<readonly Side[]> {
+  const cluster = cleanups.adopt(await prepareCluster(checkout, mode, 'create'), (prepared) => prepared.close());
+  return kinds.map((kind) => ({
+    name: `${checkout === '.' ? '' : 'other '}${kind}, ${mode}`,
+    measure: (number) => onNewCluster(cluster, () => measureRound(cluster, flagsOfKinds.get(kind) ?? [], number)),
+  }));
 }
 
 async function main(): Promise<void> {
-  const sides = ONLY.split(/[ ,]+/);
-  if (!sides.every((side) => ['default', 'fast-timers', 'upstream'].includes(side))) {
-    throw new Error('ONLY must list some of "default", "fast-timers" and "upstream"');
+  const names = ONLY.split(/[ ,]+/);
+  const kinds = names.filter((name) => name !== 'upstream');
+  if (kinds.length === 0 || !kinds.every((kind) => flagsOfKinds.has(kind))) {
+    throw new Error('ONLY must list some of "quick", "kubeadm" and "fast-timers", and may add "upstream"');
   }
-  if (CHECKOUT !== undefined) sides.push(CHECKOUT);
   delete process.env['COXSWAIN_FAST_TIMERS'];
-  const results = new Map<string, readonly Figures[]>();
-  for (const side of sides) results.set(side, await measureSide(side));
-  const baselines = [...results].filter(([side]) => side === 'upstream' || side === CHECKOUT);
-  const measured = [...results].filter(([side]) => side === 'default' || side === 'fast-timers');
-  if (measured.length === 0) printFigures(results);
-  for (const result of measured) printFigures(new Map([result, ...baselines]));
+  await using cleanups = new AsyncDisposableStack();
+  const sides: Side[] = [];
+  const baselines: Side[] = [];
+  for (const mode of selectedModes()) {
+    sides.push(...(await sidesOfCheckout('.', mode, kinds, cleanups)));
+    if (CHECKOUT !== undefined) baselines.push(...(await sidesOfCheckout(CHECKOUT, mode, kinds, cleanups)));
+  }
+  if (names.includes('upstream')) {
+    const measure = (number: number): Promise<Figures> =>
+      onUpstreamCluster(workers, (cluster) => measureRound(cluster, [], number));
+    baselines.push({ name: 'upstream', measure });
+  }
+  await compareSides(sides, baselines);
 }
 
 main().catch((err: unknown) => {

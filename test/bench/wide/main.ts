@@ -7,11 +7,11 @@ import { repository } from '../../support/checkout.ts';
 import { print } from '../startup/report.ts';
 import { fetchPrograms } from '../startup/upstream/programs.ts';
 import type { Row, SideRequest } from './contracts.ts';
-import { modes, onUpstream, type Mode } from './modes.ts';
-import { loadProgram, run, type Command } from './programs.ts';
-import { rankedTable } from './report.ts';
+import { modes, onUpstream, type Mode, type SideLaunch } from './modes.ts';
+import { loadProgram, run } from './programs.ts';
+import { rankedTable, type Round } from './report.ts';
 
-const { MODES = 'root', ONLY = '', SCALE = '1', UPSTREAM, CHECKOUT } = process.env;
+const { BENCH_ROUNDS = '1', MODES = 'root', ONLY = '', SCALE = '1', UPSTREAM, CHECKOUT } = process.env;
 const interruption = new AbortController();
 
 const wordsOf = (list: string): readonly string[] => list.split(/[ ,]+/).filter((word) => word !== '');
@@ -29,7 +29,10 @@ async function buildLoadProgram(): Promise<void> {
 }
 
 /** A side that fails keeps the rows that it has measured. */
-async function measureSide(command: Command, side: Pick<SideRequest, 'checkout' | 'driver'>): Promise<readonly Row[]> {
+async function measureSide(name: string, launch: SideLaunch | undefined): Promise<readonly Row[]> {
+  if (launch === undefined) return [];
+  print(`Measuring ${name}`);
+  const { command, ...side } = launch;
   const request: SideRequest = { ...side, scale: Number(SCALE), only: wordsOf(ONLY) };
   const rows: Row[] = [];
   const onLine = (line: string): void => {
@@ -43,6 +46,28 @@ async function measureSide(command: Command, side: Pick<SideRequest, 'checkout' 
   return code === 0 ? rows : [...rows, { id: 'side', title: 'the rest of the rows', error: stderr.trim() }];
 }
 
+/** The sides of one mode, and what they have measured. */
+interface ModeSides {
+  readonly name: string;
+  readonly own: SideLaunch;
+  readonly other: SideLaunch | undefined;
+  readonly rounds: Round[];
+}
+
+/** Measures every side once. */
+async function measureRound(upstreamSide: SideLaunch | undefined, allSides: readonly ModeSides[]): Promise<void> {
+  const upstream = await measureSide("upstream's components", upstreamSide);
+  const upstreamFailures = upstream.flatMap((row) => ('error' in row ? { ...row, id: `upstream ${row.id}` } : []));
+  for (const { name, own, other, rounds } of allSides) {
+    const ownRows = await measureSide(`this checkout: ${name}`, own);
+    if (ownRows.length === 0) throw new Error('ONLY selects no row');
+    const checkout = await measureSide(`${CHECKOUT}: ${name}`, other);
+    const rows = [...upstreamFailures, ...ownRows];
+    rounds.push({ rows, upstream, checkout });
+    if (rows.some((row) => 'error' in row)) process.exitCode = 1;
+  }
+}
+
 async function main(): Promise<void> {
   const selectedModes = wordsOf(MODES).map((name) => ({ name, mode: modeNamed(name) }));
   if (!(Number(SCALE) > 0)) throw new Error('SCALE must be a positive number');
@@ -51,25 +76,17 @@ async function main(): Promise<void> {
   process.on('SIGINT', () => interruption.abort(new Error('interrupted')));
   await buildLoadProgram();
 
-  let upstream: readonly Row[] = [];
-  if (UPSTREAM !== '0') {
-    print("Measuring upstream's components");
-    await fetchPrograms();
-    upstream = await onUpstream(measureSide);
-  }
-  const tables: string[] = [];
+  if (UPSTREAM !== '0') await fetchPrograms();
+  const upstream = UPSTREAM === '0' ? undefined : await onUpstream();
+  await using cleanups = new AsyncDisposableStack();
+  const allSides: ModeSides[] = [];
   for (const { name, mode } of selectedModes) {
-    print(`Measuring this checkout: ${name}`);
-    const rows = await mode(repository, measureSide);
-    if (CHECKOUT !== undefined) print(`Measuring ${CHECKOUT}: ${name}`);
-    const checkout = CHECKOUT === undefined ? [] : await mode(path.resolve(CHECKOUT), measureSide);
-    const upstreamFailures = upstream.flatMap((row) => ('error' in row ? { ...row, id: `upstream ${row.id}` } : []));
-    const reported = [...upstreamFailures, ...rows];
-    tables.push('', `Mode: ${name}`, ...rankedTable(reported, { upstream, checkout }));
-    if (rows.length === 0) throw new Error('ONLY selects no row');
-    if (reported.some((row) => 'error' in row)) process.exitCode = 1;
+    const own = await mode(repository, cleanups);
+    const other = CHECKOUT === undefined ? undefined : await mode(path.resolve(CHECKOUT), cleanups);
+    allSides.push({ name, own, other, rounds: [] });
   }
-  for (const line of tables) print(line);
+  for (let round = 0; round < Number(BENCH_ROUNDS); round++) await measureRound(upstream, allSides);
+  for (const { name, rounds } of allSides) print(['', `Mode: ${name}`, ...rankedTable(rounds)].join('\n'));
 }
 
 main().catch((err: unknown) => {

@@ -3,6 +3,7 @@ import { Recorder } from './recorder.ts';
 import { rankedTable } from './report.ts';
 
 const timed = (id: string, seconds: number): Row => ({ id, title: 'title', seconds });
+const withSingleSpaces = (line: string): string => line.trim().replaceAll(/ +/g, ' ');
 
 test('rows are ordered by their ratio to the best peer that they have, after the failures', () => {
   const rows: readonly Row[] = [
@@ -15,7 +16,7 @@ test('rows are ordered by their ratio to the best peer that they have, after the
   ];
   const upstream = [timed('a/upstream', 4), timed('a/own', 100)];
   const checkout = [timed('a/checkout', 2), timed('a/upstream', 2)];
-  const lines = rankedTable(rows, { upstream, checkout }).map((line) => line.trim().replaceAll(/ +/g, ' '));
+  const lines = rankedTable([{ rows, upstream, checkout }]).map(withSingleSpaces);
   expect(lines).toEqual([
     "ratio checkout seconds peer's peer row",
     'FAILED a/failed: title: reason',
@@ -24,6 +25,19 @@ test('rows are ordered by their ratio to the best peer that they have, after the
     '0.25 0.50 1.000 4.000 upstream a/upstream title',
     '9.000 a/slow-alone title',
     '1.000 a/alone title',
+  ]);
+});
+
+test('a row shows the round with the median ratio, unless it has failed in any round', () => {
+  const failure: Row = { id: 'a/flaky', title: 'title', error: 'reason' };
+  const rounds = [
+    { rows: [timed('a/row', 9), timed('a/flaky', 1)], upstream: [timed('a/row', 3)], checkout: [] },
+    { rows: [timed('a/row', 1), timed('a/flaky', 1)], upstream: [timed('a/row', 1)], checkout: [] },
+    { rows: [timed('a/row', 4), failure], upstream: [timed('a/row', 1)], checkout: [] },
+  ];
+  expect(rankedTable(rounds).slice(1).map(withSingleSpaces)).toEqual([
+    'FAILED a/flaky: title: reason',
+    '3.00 9.000 3.000 upstream a/row title',
   ]);
 });
 

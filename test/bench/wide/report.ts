@@ -1,10 +1,15 @@
 /** Puts each row beside its peer, and orders the rows from worst to best. */
+import { must } from '../../../pkg/base/assert.ts';
 import type { Row, Timing } from './contracts.ts';
 
 /** The rows of the sides that this checkout is compared with. */
-export interface Baselines {
+interface Baselines {
   readonly upstream: readonly Row[];
   readonly checkout: readonly Row[];
+}
+
+export interface Round extends Baselines {
+  readonly rows: readonly Row[];
 }
 
 interface Comparison {
@@ -41,9 +46,20 @@ function comparisonLine({ row, peer, checkout }: Comparison, hasCheckout: boolea
   return tableLine([...numbers, peer?.seconds.toFixed(3) ?? ''], peer?.name ?? '', row.id, row.title);
 }
 
-export function rankedTable(rows: readonly Row[], baselines: Baselines): readonly string[] {
-  const hasCheckout = baselines.checkout.length > 0;
-  const comparisons = rows.map((row) => compare(row, baselines)).toSorted((a, b) => badness(b) - badness(a));
+const worstFirst = (a: Comparison, b: Comparison): number => badness(b) - badness(a);
+
+/** Of the rounds of one row, returns a failure, or else the round with the median ratio. */
+function typicalRound(comparisons: readonly Comparison[]): Comparison {
+  const ranked = comparisons.toSorted(worstFirst);
+  const middle = ranked[Math.floor((ranked.length - 1) / 2)];
+  return ranked.find(({ row }) => 'error' in row) ?? must(middle, 'a row has a round');
+}
+
+export function rankedTable(rounds: readonly Round[]): readonly string[] {
+  const hasCheckout = rounds.some(({ checkout }) => checkout.length > 0);
+  const everyRound = rounds.flatMap((round) => round.rows.map((row) => compare(row, round)));
+  const byId = Map.groupBy(everyRound, ({ row }) => row.id);
+  const comparisons = [...byId.values()].map(typicalRound).toSorted(worstFirst);
   return [
     tableLine(['ratio', ...(hasCheckout ? ['checkout'] : []), 'seconds', "peer's"], 'peer', 'row', ''),
     ...comparisons.map((comparison) => comparisonLine(comparison, hasCheckout)),

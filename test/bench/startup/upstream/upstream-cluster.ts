@@ -140,3 +140,13 @@ export class UpstreamCluster implements Contender {
     this.meter.nodes.close();
   }
 }
+
+/** Calls `use` with a cluster that is ready to be created, and deletes it afterwards. */
+export async function onUpstreamCluster<T>(workers: number, use: (cluster: UpstreamCluster) => Promise<T>): Promise<T> {
+  const cluster = await UpstreamCluster.prepare(workers);
+  try {
+    return await use(cluster);
+  } finally {
+    await cluster.close();
+  }
+}

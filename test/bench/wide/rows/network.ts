@@ -28,19 +28,21 @@ interface Path {
 
 const loopbackPath: Path = { name: 'loopback', load: [loadProgram], url: `http://127.0.0.1:${hostServerPort}` };
 
+const trafficKinds = [
+  { kind: 'download', usualCount: 200, unit: 'MB down' },
+  { kind: 'upload', usualCount: 200, unit: 'MB up' },
+  { kind: 'requests', usualCount: 1000, unit: 'requests in turn' },
+  { kind: 'connections', usualCount: 100, unit: 'connections in turn' },
+];
+
 function traffic({ load, url }: Path, kind: string, count: number): Work {
   return async () => Number(await run([...load, kind, url, `${count}`]));
 }
 
 async function measureTraffic(recorder: Recorder, prefix: string, path: Path, peer?: Path): Promise<void> {
-  const kinds = [
-    { kind: 'download', count: recorder.sized(200), unit: 'MB down' },
-    { kind: 'upload', count: recorder.sized(200), unit: 'MB up' },
-    { kind: 'requests', count: recorder.sized(1000), unit: 'requests in turn' },
-    { kind: 'connections', count: recorder.sized(100), unit: 'connections in turn' },
-  ];
   await untilSuccess(traffic(path, 'requests', 1));
-  for (const { kind, count, unit } of kinds) {
+  for (const { kind, usualCount, unit } of trafficKinds) {
+    const count = recorder.sized(usualCount);
     const peerTraffic = peer && { name: peer.name, work: traffic(peer, kind, count) };
     await recorder.row(`${prefix}${kind}`, `${path.name}: ${count} ${unit}`, traffic(path, kind, count), peerTraffic);
   }
@@ -161,6 +163,7 @@ export async function measurePublishedPorts(rig: Rig): Promise<void> {
   };
   const nodePort = await publishedPath('a NodePort', 'server');
   await withHostServer(() => measureTraffic(recorder, 'ports/', nodePort, loopbackPath));
+  if (!recorder.selectsAnyOf('ports/ingress-')) return;
 
   const ingressPath = (): Promise<Path> => publishedPath('an Ingress', 'ingress', 'kube-system');
   await recorder.step('ports/ingress-first', 'the first Ingress, until it responds', async () => {
@@ -177,6 +180,7 @@ export async function measureOutbound(rig: Rig): Promise<void> {
   const toOutside = { name: 'a pod to the outside', load, url: `http://${outsideAddress}:${hostServerPort}` };
   await withHostServer(async () => {
     await measureTraffic(rig.recorder, 'outbound/host-', { ...toHost, name: 'a pod to the host' }, loopbackPath);
+    if (!trafficKinds.some(({ kind }) => rig.recorder.selectsAnyOf(`outbound/${kind}`))) return;
     // Without access to this device, a cluster starts without outbound access.
     await access('/dev/net/tun', constants.R_OK | constants.W_OK);
     await measureTraffic(rig.recorder, 'outbound/', toOutside, toHost);
