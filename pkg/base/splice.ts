@@ -8,6 +8,11 @@ const lingerMs = 1_000;
 
 type WriteCallback = (err?: Error | null) => void;
 
+/** A connection that writes its data to the other side itself, instead of emitting it. */
+export interface SelfForwarding {
+  forwardTo(destination: Duplex): void;
+}
+
 const clock = new SystemClock();
 
 /**
@@ -109,9 +114,10 @@ export function closeAfterReading(stream: Duplex): void {
   else stream.once('end', () => stream.destroy());
 }
 
-async function copy(from: Duplex, to: Duplex): Promise<void> {
+async function copy(from: Duplex & Partial<SelfForwarding>, to: Duplex): Promise<void> {
   const writer = new PacedWriter(to, from);
   const forward = (chunk: Buffer): void => writer.write(chunk);
+  from.forwardTo?.(to);
   from.on('data', forward).resume();
   if (from.readableEnded) to.end();
   else onNormalEnd(from, () => to.end());

@@ -1,6 +1,6 @@
 import { Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, Socket, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode } from '../../base/errors.ts';
@@ -9,6 +9,7 @@ import { abortConnection, splice } from '../../base/splice.ts';
 import { serveUntil } from '../../host/serve-until.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
 import type { Target } from './forward-plan.ts';
+import { RelaySocket } from './relay-socket.ts';
 
 /** A node that is off does not respond at all, so the next one is tried after this timeout. */
 const connectTimeoutMs = 1_000;
@@ -16,12 +17,13 @@ const connectTimeoutMs = 1_000;
 const retryMs = 50;
 const retriesMax = 100;
 
-async function tryEachTarget(targets: readonly Target[]): Promise<Socket> {
+async function tryEachTarget(targets: readonly Target[], newSocket: () => Socket): Promise<Socket> {
   let cause: unknown = new Error('there is no target');
   for (const [index, { host, port }] of targets.entries()) {
     let timer: NodeJS.Timeout | undefined;
     try {
-      const socket = connect({ host, port, allowHalfOpen: true, noDelay: true }).on('error', () => undefined);
+      const socket = newSocket().setNoDelay(true);
+      socket.on('error', () => undefined).connect({ host, port });
       // The last target gets the operating system's timeout.
       if (index < targets.length - 1)
         timer = setTimeout(() => socket.destroy(new Error('timed out')), connectTimeoutMs);
@@ -37,10 +39,13 @@ async function tryEachTarget(targets: readonly Target[]): Promise<Socket> {
 }
 
 /** Connects to the first target that accepts; rejects when none does. */
-export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
+export async function connectFirst(
+  targets: readonly Target[],
+  newSocket = (): Socket => new Socket({ allowHalfOpen: true }),
+): Promise<Socket> {
   for (let retries = 0; ; retries++) {
     try {
-      return await tryEachTarget(targets);
+      return await tryEachTarget(targets, newSocket);
     } catch (err) {
       const isEarly = errorCode(err) === 'ECONNREFUSED' && targets.some(({ isReady }) => isReady);
       if (!isEarly || retries === retriesMax) throw err;
@@ -66,7 +71,9 @@ export function relayConnections(server: Server, connectTarget: () => Promise<Du
 
 /** Forwards a server's connections. `targets` is called for each connection. */
 export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
-  relayConnections(server, () => connectFirst(targets()));
+  server.on('connection', (accepted) => {
+    relayConnection(RelaySocket.takeOver(accepted), () => connectFirst(targets(), () => new RelaySocket()));
+  });
 }
 
 /** Forwards the connections of a TCP server, or the datagrams of a UDP socket. */
