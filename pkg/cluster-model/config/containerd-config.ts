@@ -11,6 +11,8 @@ export interface ContainerdConfigOptions {
   readonly disableCgroups?: boolean;
   /** For a node that need not survive a power cut. Neither a pull nor a container's exit syncs the file system. */
   readonly isVolatile?: boolean;
+  /** A directory whose CNI plugins take precedence over the node's. Needs containerd 2.1. */
+  readonly firstCniDirectory?: string | undefined;
 }
 
 /**
@@ -44,6 +46,10 @@ export function containerdConfig(options: ContainerdConfigOptions): string {
         BinaryName = "${options.ociRuntime ?? 'runc'}"`;
   const isVolatile = options.isVolatile === true;
   const volatileMounts = '[plugins."io.containerd.snapshotter.v1.overlayfs"]\n  mount_options = ["volatile"]\n';
+  const cniDirectories =
+    options.firstCniDirectory === undefined
+      ? 'bin_dir = "/opt/cni/bin"'
+      : `bin_dirs = [${JSON.stringify(options.firstCniDirectory)}, "/opt/cni/bin"]`;
   return `version = 2
 root = ${JSON.stringify(options.root ?? '/var/lib/containerd')}
 state = "${state}"
@@ -75,7 +81,7 @@ ${isVolatile ? volatileMounts : ''}[plugins."io.containerd.cri.v1.images"]
     ${handler('runc')}
     ${handler('test-handler')}
   [plugins."io.containerd.grpc.v1.cri".cni]
-    bin_dir = "/opt/cni/bin"
+    ${cniDirectories}
     conf_dir = "/etc/cni/net.d"
     max_conf_num = 1
     use_internal_loopback = true

@@ -87,6 +87,24 @@ test('a two-node quick cluster has DNS, Services across nodes, and load balancer
   );
 });
 
+test('a pod gets its host port and its limit of bandwidth, and both go with it', async () => {
+  const onNode = (...command: string[]): string => must('shell', `--state-dir=${state}`, 'w1-k8s', '--', ...command);
+  const containers = [{ name: 'limited', image: 'nginx', ports: [{ containerPort: 80, hostPort: 18_085 }] }];
+  const overrides = JSON.stringify({ spec: { nodeName: 'w1-k8s', containers } });
+  const limit = '--annotations=kubernetes.io/ingress-bandwidth=80M';
+  await kubectl('run', 'limited', '--image=nginx', limit, `--overrides=${overrides}`);
+  await kubectl('wait', '--for=condition=Ready', 'pod/limited', '--timeout=60s');
+  await eventually(
+    'the host port responds',
+    () => inKeeper('wget -qO- -T 2 http://192.168.1.101:18085/').catch(() => ''),
+    (text) => text.includes('Welcome to nginx!'),
+  );
+  expect(onNode('tc', 'qdisc', 'show')).toContain('rate 80Mbit');
+  await kubectl('delete', 'pod', 'limited');
+  expect(onNode('iptables-save')).not.toContain('--dport 18085');
+  expect(onNode('tc', 'qdisc', 'show')).not.toContain('rate 80Mbit');
+});
+
 test('each node writes with its own identity', () => {
   for (const node of ['m-k8s', 'w1-k8s'])
     expect(

@@ -56,7 +56,10 @@ export function canLowerOomScore(status: string): boolean {
   return ((BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(status)?.[1] ?? 0}`) >> capSysResource) & 1n) === 1n;
 }
 
-function runtimeConfig(disk: string, { hasCgroups }: BootOptions): string {
+/** The copy of deploy/node/cni. Only quick nodes use it, because the others can have any network plugin. */
+const skippingCniPlugins = '/run/programs/scripts/cni';
+
+function runtimeConfig(disk: string, { hasCgroups, cluster }: BootOptions): string {
   // Capabilities in a user namespace do not count for this.
   const isInitialNamespace = !isInUserNamespace('self');
   return containerdConfig({
@@ -64,6 +67,7 @@ function runtimeConfig(disk: string, { hasCgroups }: BootOptions): string {
     ociRuntime: isRoot() ? 'crun' : 'crun-rootless',
     disableCgroups: !hasCgroups,
     isVolatile: isDisposable(disk),
+    firstCniDirectory: cluster === undefined ? undefined : skippingCniPlugins,
   });
 }
 
