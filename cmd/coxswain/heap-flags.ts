@@ -9,7 +9,7 @@ import { setFlagsFromString } from 'node:v8';
  */
 export function suspendHeapFlags(): () => void {
   const given = process.execArgv.filter((flag) =>
-    /^--(max-semi-space-size|max-old-space-size|heap-growing-percent)=/.test(flag),
+    /^--(max-semi-space-size|initial-old-space-size|max-old-space-size|heap-growing-percent)=/.test(flag),
   );
   for (const flag of given) setFlagsFromString(flag.replace(/=.*/, '=0'));
   for (const name of ['short-builtin-calls', 'memory-reducer'])

@@ -7,6 +7,7 @@ import { bundleProgram } from '../../support/bundle-program.ts';
 const heapFlags = [
   '--max-semi-space-size=1',
   '--heap-growing-percent=100',
+  '--initial-old-space-size=64',
   '--max-old-space-size=100',
   '--no-short-builtin-calls',
   '--no-memory-reducer',
