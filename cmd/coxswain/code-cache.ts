@@ -77,8 +77,8 @@ export interface CompiledBundle {
   readonly fromCache: boolean;
   /** Runs the bundle as the main module. */
   run(): void;
-  /** Rewrites the cache to include every function that has been compiled so far. */
-  writeCache(): void;
+  /** Rewrites the cache, or writes another one, to include every function that has been compiled so far. */
+  writeCache(target?: string): void;
 }
 
 export function compileBundle(file: string, options: CompileOptions = {}): CompiledBundle {
@@ -103,6 +103,6 @@ export function compileBundle(file: string, options: CompileOptions = {}): Compi
       const start = script.runInThisContext() as (...module: readonly unknown[]) => void;
       start(main.exports, createRequire(file), main, file, path.dirname(file));
     },
-    writeCache: () => writeAtomically(cache, () => script.createCachedData()),
+    writeCache: (target = cache) => writeAtomically(target, () => script.createCachedData()),
   };
 }

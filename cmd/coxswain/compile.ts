@@ -7,7 +7,7 @@ import { compileBundle } from './code-cache.ts';
  */
 const eagerPrograms = new Set([
   ...['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubeadm', 'kubelet', 'kube-proxy'],
-  ...['node-network', 'cluster-dns', 'metrics-server', 'ingress-controller', 'cluster-services'],
+  ...['node-network', 'cluster-dns', 'metrics-server', 'ingress-controller', 'cluster-services', 'quick-worker'],
 ]);
 
 /** All functions of single-node would take longer to read than it takes to compile the ones that a start calls. */

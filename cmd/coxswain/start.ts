@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { withEntryPoint } from '../cli/command-names.ts';
 import { afterLoading } from './after-loading.ts';
+import { bundleName, cachedCommand } from './choose-bundle.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
 import { runBundle } from './run-bundle.ts';
 
@@ -14,11 +15,7 @@ import { runBundle } from './run-bundle.ts';
 const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withEntryPoint(process.argv.splice(2)));
 const bundle = path.join(import.meta.dirname, '../coxswain.cjs');
-const isService = process.argv[2] === 'internal' && ['forward', 'uplink'].includes(process.argv[3] ?? '');
-const program = path.join(
-  import.meta.dirname,
-  `${isService ? 'cluster-services' : path.basename(process.argv[2] ?? '')}.cjs`,
-);
+const program = path.join(import.meta.dirname, `${bundleName(process.argv.slice(2))}.cjs`);
 // Sets the process name that pgrep and top show. The command line is unchanged.
 try {
   writeFileSync('/proc/self/comm', process.argv[2] === 'cli' ? 'coxswain' : path.basename(process.argv[2] ?? ''));
@@ -29,6 +26,6 @@ try {
 process.argv[1] = bundle;
 const hasOwnBundle = existsSync(program) && !['compile', 'listen'].includes(path.parse(program).name);
 // Only the complete bundle has a source map.
-if (hasOwnBundle && !process.sourceMapsEnabled) runBundle(program);
+if (hasOwnBundle && !process.sourceMapsEnabled) runBundle(program, cachedCommand(process.argv.slice(2)));
 else createRequire(import.meta.filename)(bundle);
 afterLoading(process.argv[2], restoreHeapFlags);

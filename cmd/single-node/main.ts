@@ -8,14 +8,13 @@ import { nodeAddress, runWorker } from '../../pkg/cluster/modes/quick/node/node-
 import { runFirstNode } from '../../pkg/cluster/modes/quick/node/run-node.ts';
 import { main as cloud } from '../cloud-controller-manager/main.ts';
 import { main as dns } from '../cluster-dns/main.ts';
-import { main as proxy } from '../kube-proxy/main.ts';
-import { main as kubelet } from '../kubelet/main.ts';
-import { main as network } from '../node-network/main.ts';
-import { nodeVersion, recordNodeVersion } from './node-version.ts';
-import { extraArgsOf, rangesOfOptions, singleNodeOptions } from './options.ts';
+import { nodeMains } from './node-mains.ts';
+import { nodeSettingsOf, recordNodeVersion } from './node-settings.ts';
+import { nodeVersion } from './node-version.ts';
+import { singleNodeOptions } from './options.ts';
 import { warmUp } from './warm-up.ts';
 
-const mains = { kubelet, proxy, network, dns, cloud };
+const mains = { ...nodeMains, dns, cloud };
 
 /** The Testcontainers module passes these lines on. */
 function warn(text: string): void {
@@ -30,14 +29,8 @@ export async function main(argv: readonly string[]): Promise<void> {
       // A host without a loopback interface still gets a cache of the code that has run until then.
       return warmUp().catch((err: unknown) => warn(`the warm-up is incomplete: ${errorMessage(err)}`));
     }
-    const extraArgs = extraArgsOf(options);
-    const kubernetesVersion = await nodeVersion(options);
-    const node = {
-      kubernetesVersion,
-      nodeName: options.string('node-name'),
-      ranges: rangesOfOptions(options),
-      extraArgs,
-    };
+    const node = nodeSettingsOf(options, await nodeVersion(options));
+    const { extraArgs, kubernetesVersion } = node;
     const isContainer = options.bool('in-container');
     if (isContainer && extraArgs.length > 0) {
       const { ignoredArgs } = await import('./ignored-args.ts');

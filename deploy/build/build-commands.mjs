@@ -97,6 +97,7 @@ export async function buildCommands() {
         'coxswain/compile': 'cmd/coxswain/compile.ts',
         'coxswain/listen': 'cmd/internal/listen.ts',
         'coxswain/cluster-services': 'cmd/internal/services-main.ts',
+        'coxswain/quick-worker': 'cmd/single-node/worker-main.ts',
       },
     }),
     buildDashboard(),

@@ -30,6 +30,19 @@ test.each([[[]], [['--heap-growing-percent=40']]])('the first run writes a cache
   expect(caches()).toEqual(written);
 });
 
+test("a command of the CLI gets its own cache from its first successful run, and uses the bundle's until then", () => {
+  const names = (): readonly string[] => readdirSync(at('code-cache')).map((name) => name.replace(/-\w+\.cache$/, ''));
+  writeFileSync(at('coxswain/cli.cjs'), 'process.exitCode = process.argv[3] === "delete" ? 1 : 0');
+  expect(run('delete')).toBe(' 1');
+  expect(names()).toEqual(['cli']);
+  run('create');
+  expect(names().toSorted()).toEqual(['cli', 'cli-create']);
+  const written = caches();
+  run('create');
+  run('delete');
+  expect(caches()).toEqual(written);
+});
+
 test('a cache that V8 rejects is replaced', () => {
   run('kubectl');
   const [file = ''] = readdirSync(at('code-cache')).map((name) => at(`code-cache/${name}`));

@@ -23,10 +23,13 @@ const kubeletConfig = '/var/lib/kubelet/config.yaml';
 
 type Main = (argv: readonly string[]) => Promise<void>;
 
-/** The entry points of the components. They get the same flags as when they run as separate processes. */
-export interface ComponentMains extends Readonly<Record<'proxy' | 'network' | 'dns' | 'cloud', Main>> {
+/** The entry points of every node's components. They get the same flags as when they run as separate processes. */
+export interface NodeMains extends Readonly<Record<'proxy' | 'network', Main>> {
   readonly kubelet: (argv: readonly string[], stopAlone?: AbortSignal) => Promise<void>;
 }
+
+/** The entry points of the first node's components. */
+export type ComponentMains = NodeMains & Readonly<Record<'dns' | 'cloud', Main>>;
 
 export interface NodeSettings {
   readonly nodeName: string;
@@ -62,7 +65,7 @@ export async function configureNode(authorityPem: string, { services }: ClusterR
 export function startNode(
   { nodeName: name, ranges, extraArgs, kubernetesVersion }: NodeSettings,
   kubeconfigs: NodeKubeconfigs,
-  mains: ComponentMains,
+  mains: NodeMains,
   stopKubelet?: AbortSignal,
 ): readonly Promise<void>[] {
   const extra = (component: 'kubelet' | 'kube-proxy'): readonly string[] =>
@@ -101,7 +104,7 @@ const pollMs = 20;
 export async function runWorker(
   kubeconfig: string,
   settings: NodeSettings,
-  mains: ComponentMains,
+  mains: NodeMains,
   signal: AbortSignal,
 ): Promise<void> {
   // The host writes this file once the API server is up.
