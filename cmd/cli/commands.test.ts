@@ -56,6 +56,7 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
       const { errorFromResponse } = await import('../../pkg/client/client-error.ts');
       throw errorFromResponse(404, `services "${name}" not found`, undefined);
     },
+    list: async () => ({ items: [] }),
     raw: async () => (apiError === undefined ? table : Promise.reject(apiError)),
     close: () => undefined,
   }),

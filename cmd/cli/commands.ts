@@ -242,9 +242,9 @@ export const commands = {
   },
   url: {
     group: working,
-    summary: 'Print the URL of a NodePort or LoadBalancer Service on this host',
-    details: 'It waits until the port is published. The defaults are the namespace "default" and the first port.',
-    usage: '[NAMESPACE/]SERVICE[:PORT]',
+    summary: 'Print the URL of a Service, an Ingress or an HTTPRoute on this host',
+    details: 'It publishes the port on 127.0.0.1 if necessary. The defaults are the namespace "default" and the first port. For an Ingress or a route, write ingress/[NAMESPACE/]NAME[:HOST] or httproute/[NAMESPACE/]NAME[:HOST].',
+    usage: '[NAMESPACE/]SERVICE[:PORT] | ingress/NAME | httproute/NAME',
     completes: 'service',
     argumentsMax: 1,
     flags: selection,

@@ -20,6 +20,7 @@ function statusJson({ spec, kubeconfigFile }: LocalCluster, report: StatusReport
     fastTimers: spec.fastTimers,
     nodes: report.nodes.map((node) => ({ name: hostnameOfNode(node), ip: node.ip, power: powerState(node) })),
     ports: publishedPorts(report.ports),
+    routes: report.routes,
     warnings: report.warnings.map((warning) => session.format(warning)),
   };
 }

@@ -8,6 +8,9 @@ export const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
 /** The legacy annotation that predates IngressClass. Many charts still use it. */
 export const classAnnotation = 'kubernetes.io/ingress.class';
 
+/** The label that the manifests and charts of ingress controllers put on both their IngressClass and their Service. */
+export const appLabel = 'app.kubernetes.io/name';
+
 export function requestedClass({ metadata, spec }: Ingress): string | undefined {
   return spec?.ingressClassName ?? (metadata.annotations?.[classAnnotation] || undefined);
 }

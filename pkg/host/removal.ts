@@ -266,6 +266,7 @@ export async function removeRecord(stateDirectory: string): Promise<void> {
     if ((targetOfTemporary(entry) ?? entry).startsWith('%2F')) await removePath(path.join(copies, entry));
   await removeEmpty(copies);
   await stateFiles.portMappings.remove(stateDirectory);
+  await stateFiles.requestedPorts.remove(stateDirectory);
   await stateFiles.portClaims.remove(stateDirectory);
   await stateFiles.connection.remove(stateDirectory);
   await stateFiles.record.remove(stateDirectory);

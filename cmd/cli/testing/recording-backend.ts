@@ -123,6 +123,11 @@ export class RecordingBackends {
     }));
   }
 
+  #requestedPorts(stateDirectory: string): readonly ForwardedPort[] {
+    const requests = stateFiles.requestedPorts.read(stateDirectory) ?? [];
+    return requests.map((request, index) => ({ ...request, kind: 'ClusterIP', wanted: 0, port: 41_000 + index }));
+  }
+
   async #boot({ stateDirectory, spec }: BackendContext, request: StartRequest, note: Note): Promise<void> {
     const { plan, from, source, force, hasImages } = request;
     const nodes = plannedNodes(spec).map((node) => recordingNode(node, note));
@@ -154,7 +159,11 @@ export class RecordingBackends {
         const isRunning = nodes().some(({ isUp }) => isUp);
         return { state: isRunning ? 'running' : 'stopped', nodes: nodes(), holdsApiPort: isRunning, dashboardUrl };
       },
-      publishedPorts: () => [...this.#mappedPorts(stateDirectory), ...this.servicePorts],
+      publishedPorts: () => [
+        ...this.#mappedPorts(stateDirectory),
+        ...this.servicePorts,
+        ...this.#requestedPorts(stateDirectory),
+      ],
       require: (feature) => requireFeatures(spec.driver, feature),
       check: async () => (this.#fails('check') ? ['a setting is unusable'] : []),
       checkSnapshot: (file, version) => note('checkSnapshot', file, version),

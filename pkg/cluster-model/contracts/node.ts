@@ -67,13 +67,22 @@ export interface ClusterNode {
   powerOn(): Promise<void>;
 }
 
-/** A port of a Service or a node that is published on the host. */
-export interface ForwardedPort {
-  /** The Service, as NAMESPACE/NAME, or the node of a mapping. */
+/** A port of a Service that `coxswain url` asks the port forwarder to publish. */
+export interface RequestedPort {
+  /** The Service, as NAMESPACE/NAME. */
   readonly service: string;
   readonly servicePort: number;
   readonly protocol: 'TCP' | 'UDP';
-  readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** Makes it an HTTP port whose requests are for this origin, such as https://shop.example.com. */
+  readonly origin?: string;
+}
+
+/** A port of a Service or a node that is published on the host. For a mapping, `service` is what follows its @. */
+export interface ForwardedPort extends RequestedPort {
+  /** A `RequestedPort` has the kind ClusterIP, whatever the type of its Service is. */
+  readonly kind: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The Service to which a mapping leads now, unless it names a node. */
+  readonly mappedService?: string;
   /** The host address of a mapping. Other ports are published on 127.0.0.1. */
   readonly address?: string;
   /** The preferred host port. */
@@ -89,11 +98,13 @@ export interface ForwardedPort {
 /** Says where a client on the host reaches a port of the cluster. */
 export interface PublishedPort {
   /** A Service of the type LoadBalancer also has an entry for each of its node ports. */
-  readonly type: 'NodePort' | 'LoadBalancer' | 'Mapping';
-  /** The Service, as NAMESPACE/NAME, unless this is a mapping. */
+  readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The Service, as NAMESPACE/NAME. A mapping has one only while it leads to a Service. */
   readonly service?: string;
-  /** The node of a mapping. */
+  /** The node of a mapping that names one. */
   readonly node?: string;
+  /** Set if the port serves one host name of an Ingress or a route, such as https://shop.example.com. */
+  readonly origin?: string;
   /** The port of the Service or the node. */
   readonly port: number;
   readonly protocol: 'TCP' | 'UDP';

@@ -45,8 +45,9 @@ export interface WorkloadCluster extends ClusterHandle<ClusterState> {
    */
   loadImage(...sources: readonly string[]): Promise<void>;
   /**
-   * Returns the URL on the host of a NodePort or LoadBalancer Service, as soon as that is published. `service` is
-   * `[NAMESPACE/]NAME[:PORT]`. The defaults are the namespace `default` and the first port.
+   * Returns the URL on the host of a Service, an Ingress or an HTTPRoute, as `coxswain url` does. `service` is
+   * `[NAMESPACE/]NAME[:PORT]`, `ingress/[NAMESPACE/]NAME[:HOST]` or `httproute/[NAMESPACE/]NAME[:HOST]`. The defaults
+   * are the namespace `default`, and the first port or host.
    */
   url(service: string): Promise<string>;
   /** Builds a Dockerfile, and loads the image. The error of a failed build ends with the output of its steps. */

@@ -4,7 +4,7 @@ import { advice, type Advice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
 import { lastArg, type ComponentName } from '../config/component-settings.ts';
-import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
+import { anyBalancer, hostEndOf, isNodeName, type PortMapping } from '../config/port-mappings.ts';
 import { apiPort, kindHostname } from '../contracts/topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import {
@@ -74,12 +74,12 @@ function portConflict({ ports = [], apiPort, registryPort }: ClusterSpec): Advic
 
 function portNodeConflict(spec: ClusterSpec): Advice | undefined {
   const names = plannedNodes(spec).map(({ name }) => name);
-  const port = spec.ports?.find(({ node }) => !names.includes(node));
+  const port = spec.ports?.find(({ node }) => isNodeName(node) && !names.includes(node));
   const shown = (name: string): string =>
     spec.kindName !== undefined && name.endsWith('-k8s') ? kindHostname(spec.kindName, name) : name;
   return (
     port &&
-    advice`${setting('port')}: ${hostEndOf(port)} is mapped to ${shown(port.node)}, but the nodes are ${names.map(shown).join(', ')}; change ${setting('port')} or ${setting('workers')}`
+    advice`${setting('port')}: ${hostEndOf(port)} is mapped to ${shown(port.node)}, but the nodes are ${names.map(shown).join(', ')}; name one of them, ${anyBalancer} or NAMESPACE/SERVICE, or change ${setting('workers')}`
   );
 }
 

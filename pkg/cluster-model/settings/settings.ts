@@ -95,7 +95,7 @@ export const settings = {
     type: listOf({ value: 'HOST:NODE' }, 'List of port mappings', parsePort),
     default: [],
     description:
-      'Forward a host port to a port of the first control-plane node. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME].',
+      'Forward a host port to a port of the first control-plane node. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME], where NAME is a node, "loadbalancer" or NAMESPACE/SERVICE.',
   }),
   hostLoopbackPorts: setting({
     ...ofHost,

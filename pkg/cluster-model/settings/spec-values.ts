@@ -73,12 +73,14 @@ export function parsePort(text: string): PortMapping {
   const [, ipv6, ipv4, host, inside, protocol, node] =
     /^(?:\[(.+)\]:|([^:]+):)?(\d+):(\d+)(?:\/(\w+))?(?:@(.+))?$/.exec(text) ?? [];
   if (host === undefined) throw new OptionError(`"${text}" is not [ADDRESS:]HOST:NODE[/udp][@NAME], such as 8080:80`);
+  const isService = node?.includes('/') === true;
+  if (isService && !/^[a-z\d-]+\/[a-z\d-]+$/.test(node)) throw new OptionError(`"${node}" is not NAMESPACE/SERVICE`);
   return portMapping({
     listenAddress: ipv6 ?? ipv4,
     hostPort: Number(host),
     containerPort: Number(inside),
     protocol,
-    node: node && nodeOfKindHostname(node),
+    node: isService ? node : node && nodeOfKindHostname(node),
   });
 }
 

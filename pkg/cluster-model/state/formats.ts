@@ -1,4 +1,5 @@
 /** The formats of a cluster's files. Each reads what every release since 1.36.0 has written. */
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
@@ -20,6 +21,18 @@ function json<Value>(convert: (stored: Value) => Value | undefined): FileFormat<
 export function listFormat<Item>(key?: keyof Item): FileFormat<readonly Item[]> {
   const isItem = (item: Item): boolean => typeof (key === undefined ? item : item[key]) === 'string';
   return json((items) => (items.every(isItem) ? items : undefined));
+}
+
+/** One object with the string field `key` on each line. A damaged line does not affect those that are appended later. */
+export function linesFormat<Item>(key: keyof Item): FileFormat<readonly Item[]> {
+  const decodeLine = (line: string): readonly Item[] => {
+    const item = attempt(() => JSON.parse(line) as Item | null);
+    return typeof item?.[key] === 'string' ? [item] : [];
+  };
+  return {
+    decode: (text) => text.split('\n').flatMap(decodeLine),
+    encode: (items) => items.map((item) => `\n${JSON.stringify(item)}`).join(''),
+  };
 }
 
 /** A power cut can leave a file empty, or filled with zeros. */

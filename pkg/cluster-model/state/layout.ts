@@ -7,7 +7,7 @@ import { advice, coxswain } from '../../base/advice.ts';
 import { isTemporaryName } from '../../base/files/replace-file.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
-import type { ForwardedPort } from '../contracts/node.ts';
+import type { ForwardedPort, RequestedPort } from '../contracts/node.ts';
 import type { NodeSpec } from '../contracts/topology.ts';
 import { isLockName } from './cluster-lock.ts';
 import * as formats from './formats.ts';
@@ -54,6 +54,8 @@ export const stateFiles = {
   gitIgnore: new StoredPath('.gitignore'),
   /** The port forwarder watches this file, so mappings change without a restart. It is removed with the record. */
   portMappings: new StoredFile('coxswain-ports.json', listFormat<PortMapping>('node')),
+  /** Commands append to it without a lock, and the port forwarder watches it. It is removed with the record. */
+  requestedPorts: new StoredFile('coxswain-requested-ports.jsonl', formats.linesFormat<RequestedPort>('service')),
   /** The port forwarders of the user's other clusters avoid these ports. It is removed with the record. */
   portClaims: new StoredFile('coxswain-port-claims.json', listFormat<formats.PortClaim>('id')),
   /** Copies of the files that component flags name, under their percent-encoded paths. Removed with the record. */

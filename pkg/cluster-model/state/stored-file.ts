@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { appendFile, mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { Advice } from '../../base/advice.ts';
 import { attempt, errorCode, errorMessage } from '../../base/errors.ts';
@@ -86,6 +86,11 @@ export class StoredFile<Value> extends StoredPath {
     if (hasText(this.pathIn(directory), text)) return;
     await mkdir(directory, { recursive: true });
     await replaceFile(this.pathIn(directory), text, { mode: this.#options.isPrivate === true ? 0o600 : 0o644 });
+  }
+
+  /** For a format whose encodings can be concatenated. Several processes can append at once. */
+  async append(directory: string, value: Value): Promise<void> {
+    await appendFile(this.pathIn(directory), this.#format.encode(value), { flush: true });
   }
 
   async remove(directory: string): Promise<void> {

@@ -3,18 +3,32 @@ import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import type { ForwardedPort, ClusterNode } from '../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import type { CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { forwardedUrl } from './published-ports.ts';
 import { powerState, type StatusReport } from './read-status.ts';
-import { portUrl } from './service-url.ts';
+import type { RouteUrl } from './route-urls.ts';
 
-function portLine({ service, servicePort, protocol, kind, port, wanted, address, usedBy = {} }: ForwardedPort): string {
+function portLine(forwarded: ForwardedPort): string {
+  const {
+    mappedService: service = forwarded.service,
+    servicePort,
+    kind,
+    port,
+    wanted,
+    address,
+    usedBy = {},
+  } = forwarded;
   const reasons = [
     ...(wanted in usedBy ? [] : [`${wanted} is not available on this host`]),
     ...Object.entries(usedBy).map(([used, holder]) => `${used} is used by ${holder}`),
   ];
   const taken = port === wanted || wanted === 0 ? '' : `  (${reasons.join('; ')})`;
   const host = address === undefined || address === '127.0.0.1' ? 'localhost' : address;
-  const url = port === undefined ? 'no free port' : portUrl({ port: servicePort, protocol }, { host, hostPort: port });
+  const url = port === undefined ? 'no free port' : forwardedUrl(forwarded, { host, hostPort: port });
   return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
+}
+
+function routeLine({ kind, name, host, url = 'no address yet' }: RouteUrl): string {
+  return `${`${url.padEnd(26)} ${kind}/${name} ${host}`.trimEnd()}\n`;
 }
 
 /** The URL has a lasting token with an administrator's access, so only a private output gets it. */
@@ -31,7 +45,7 @@ export function notices(nodes: readonly ClusterNode[]): string {
 
 /** Describes the nodes, the published ports and the pods. */
 export function statusText(spec: CompleteSpec, report: StatusReport, isPrivate: boolean): Advice {
-  const { state, nodes, dashboardUrl, ports, tables } = report;
+  const { state, nodes, dashboardUrl, ports, routes, tables } = report;
   if (state === 'stopped') return advice`the cluster is stopped; run ${coxswain('start')} to start it with its data\n`;
   if (state !== 'running') return advice`no cluster is up; run ${coxswain('create')} to create one\n`;
 
@@ -45,7 +59,9 @@ export function statusText(spec: CompleteSpec, report: StatusReport, isPrivate: 
     dashboardUrl === undefined ? '' : advice`${dashboardLine(dashboardUrl, isPrivate)}\n`,
     report.hasTunnel ? `Tunnel: ${spec.nodeNetwork}\n` : '',
     ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
-    ...ports.map(portLine),
+    ...ports.filter(({ origin }) => origin === undefined).map(portLine),
+    routes.length === 0 ? '' : '\nIngresses and routes:\n',
+    ...routes.map(routeLine),
     ...report.warnings.map((warning) => advice`\nWarning: ${warning}\n`),
     tables === undefined ? '' : `\n$ kubectl get nodes -o wide\n${tables.nodes}`,
     tables === undefined ? '' : `\n$ kubectl get pods -A -o wide\n${tables.pods}`,

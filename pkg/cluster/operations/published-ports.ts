@@ -1,11 +1,17 @@
 /** Tells a client on the host where it reaches a Service. */
+import { isDeepStrictEqual } from 'node:util';
 import { SystemClock } from '../../base/clock.ts';
+import { keyOf } from '../../client/resource.ts';
+import { isNodeName } from '../../cluster-model/config/port-mappings.ts';
+import { stateFiles } from '../../cluster-model/state/layout.ts';
+import type { ClusterBackend } from '../drivers/backend.ts';
+import { resolveUrl } from './route-urls.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
 import { notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ForwardedPort, PublishedPort } from '../../cluster-model/contracts/node.ts';
+import type { ForwardedPort, PublishedPort, RequestedPort } from '../../cluster-model/contracts/node.ts';
 import { connectAdmin } from '../readiness/admin-client.ts';
 import type { LocalCluster } from '../cluster.ts';
-import { portUrl, serviceUrl, type PublishedAddress } from './service-url.ts';
+import { type FindAddress, portUrl, type PublishedAddress } from './service-url.ts';
 
 /** Not "localhost", which can lead to another program that listens on ::1. */
 function hostOf({ address = '127.0.0.1' }: ForwardedPort): string {
@@ -13,42 +19,86 @@ function hostOf({ address = '127.0.0.1' }: ForwardedPort): string {
   return address === '::' ? '::1' : address;
 }
 
+export function forwardedUrl({ servicePort, protocol, origin }: ForwardedPort, address: PublishedAddress): string {
+  return portUrl({ port: origin === undefined ? servicePort : 80, protocol }, address);
+}
+
+function targetFields({ kind, service, mappedService }: ForwardedPort): Pick<PublishedPort, 'service' | 'node'> {
+  if (kind !== 'Mapping') return { service };
+  if (mappedService !== undefined) return { service: mappedService };
+  return isNodeName(service) ? { node: service } : {};
+}
+
 /** Leaves out the ports that the host could not provide. */
 export function publishedPorts(forwardedPorts: readonly ForwardedPort[]): readonly PublishedPort[] {
   return forwardedPorts.flatMap((forwarded) => {
-    const { kind: type, service, servicePort: port, protocol, port: hostPort } = forwarded;
+    const { kind: type, servicePort: port, protocol, port: hostPort, origin } = forwarded;
     if (hostPort === undefined) return [];
     const address = { host: hostOf(forwarded), hostPort };
-    const target = type === 'Mapping' ? { node: service } : { service };
-    return { type, ...target, port, protocol, ...address, url: portUrl({ port, protocol }, address) };
+    const url = forwardedUrl(forwarded, address);
+    return {
+      type,
+      ...targetFields(forwarded),
+      port,
+      protocol,
+      ...(origin !== undefined && { origin }),
+      ...address,
+      url,
+    };
   });
 }
 
-/** A node port that the user has mapped is not published a second time. */
+/** Prefers the user's mapping. A node port that the user has mapped is not published a second time. */
 export function findPublishedPort(
   ports: readonly PublishedPort[],
-  { metadata, spec }: Service,
+  service: Service,
   { port, nodePort, protocol = 'TCP' }: ServicePort,
+  origin?: string,
 ): PublishedAddress | undefined {
-  const candidates = ports.filter((published) => published.protocol === protocol);
-  const name = `${metadata.namespace}/${metadata.name}`;
-  return (
-    candidates.find(
-      ({ type, service, port: published }) => type === spec.type && service === name && published === port,
-    ) ?? candidates.find(({ type, port: published }) => type === 'Mapping' && published === nodePort)
-  );
+  const candidates = ports.filter((published) => published.protocol === protocol && published.origin === origin);
+  const ofService = candidates.filter((published) => published.service === keyOf(service) && published.port === port);
+  const ofType = (type: string | undefined): PublishedPort | undefined =>
+    ofService.find((published) => published.type === type);
+  const mapsNodePort = (published: PublishedPort): boolean =>
+    published.type === 'Mapping' && published.service === undefined && published.port === nodePort;
+  return ofType('Mapping') ?? ofType(service.spec.type) ?? candidates.find(mapsNodePort) ?? ofType('ClusterIP');
 }
 
-/** Waits until a Service of a running cluster is published, and returns its URL. */
+/** A kind cluster publishes no load balancer that is pending. */
+function isPublishedUnasked({ spec, status }: Service, { kindName }: LocalCluster['spec']): boolean {
+  if (spec.type === 'LoadBalancer') return kindName === undefined || (status?.loadBalancer?.ingress ?? []).length > 0;
+  return spec.type === 'NodePort';
+}
+
+/** Returns the function that finds a port on the host, and asks the port forwarder for one that it lacks. */
+export function portPublisher(cluster: LocalCluster, backend: Pick<ClusterBackend, 'publishedPorts'>): FindAddress {
+  const { stateDirectory, spec } = cluster;
+  return async (service, port, origin) => {
+    const address = findPublishedPort(publishedPorts(backend.publishedPorts()), service, port, origin);
+    if (address !== undefined) return address;
+    if (origin === undefined && isPublishedUnasked(service, spec)) return undefined;
+    const request: RequestedPort = {
+      service: keyOf(service),
+      servicePort: port.port,
+      protocol: port.protocol === 'UDP' ? 'UDP' : 'TCP',
+      ...(origin !== undefined && { origin }),
+    };
+    const isRequested = stateFiles.requestedPorts
+      .read(stateDirectory)
+      ?.some((other) => isDeepStrictEqual(other, request));
+    if (isRequested !== true) await stateFiles.requestedPorts.append(stateDirectory, [request]);
+    return undefined;
+  };
+}
+
+/** Waits until a Service or a route of a running cluster is published, and returns its URL. */
 export async function publishedUrl(cluster: LocalCluster, reference: string): Promise<string> {
   const backend = await cluster.open();
   backend.require('url');
   if ((await backend.status()).state !== 'running') throw notRunningError();
   const client = connectAdmin({ stateDirectory: cluster.stateDirectory, clock: new SystemClock() });
   try {
-    return await serviceUrl(client, reference, (service, port) =>
-      findPublishedPort(publishedPorts(backend.publishedPorts()), service, port),
-    );
+    return await resolveUrl(client, reference, portPublisher(cluster, backend));
   } finally {
     client.close();
   }

@@ -4,6 +4,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { paddedColumns } from '../../base/padded-columns.ts';
 import type { ApiClient } from '../../client/api-client.ts';
+import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
 import type { ClusterNode, ForwardedPort } from '../../cluster-model/contracts/node.ts';
 import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
 import { tunnelWarning, updateTunnel } from '../../host-network/tunnel/tunnel.ts';
@@ -13,6 +14,9 @@ import { quorumWarning } from '../modes/kubeadm/control-planes.ts';
 import { connectAdmin } from '../readiness/admin-client.ts';
 import { canInspect, NodeInspector, systemComponents } from '../readiness/component-failures.ts';
 import { readStaticManifests } from '../readiness/static-manifests.ts';
+import { portPublisher } from './published-ports.ts';
+import { listRouteUrls, type RouteUrl } from './route-urls.ts';
+import type { FindAddress } from './service-url.ts';
 
 const recentExitMs = 15_000;
 const tableRequest = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io', deadlineMs: 10_000 };
@@ -20,6 +24,7 @@ const tableRequest = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io', d
 export interface StatusReport extends Pick<ClusterStatus, 'state' | 'nodes' | 'dashboardUrl'> {
   /** A mapping names its node by the host name. */
   readonly ports: readonly ForwardedPort[];
+  readonly routes: readonly RouteUrl[];
   readonly hasTunnel: boolean;
   readonly warnings: readonly Advice[];
   /** What `kubectl get -o wide` would print. Undefined unless the API server responds. */
@@ -68,15 +73,30 @@ async function readTable(client: ApiClient, resource: 'nodes' | 'pods'): Promise
   return paddedColumns(resource === 'pods' ? lines : lines.map((cells) => cells.slice(1)), { widthMin: 6 });
 }
 
+/** `findAddress` is undefined if no port can be published. */
+async function readRoutes(
+  client: ApiClient,
+  findAddress: FindAddress | undefined,
+): Promise<Pick<StatusReport, 'routes' | 'warnings'>> {
+  try {
+    return { routes: findAddress === undefined ? [] : await listRouteUrls(client, findAddress), warnings: [] };
+  } catch (err) {
+    return { routes: [], warnings: [`cannot find the URLs of Ingresses and routes: ${errorMessage(err)}`] };
+  }
+}
+
 /** Returns a warning instead if the API server fails. */
-async function readTables(stateDirectory: string): Promise<Pick<StatusReport, 'tables' | 'warnings'>> {
+async function readObjects(
+  stateDirectory: string,
+  findAddress: FindAddress | undefined,
+): Promise<Pick<StatusReport, 'tables' | 'routes' | 'warnings'>> {
   let client: ApiClient | undefined;
   try {
     client = connectAdmin({ stateDirectory, clock: new SystemClock() });
     const [nodes, pods] = await Promise.all([readTable(client, 'nodes'), readTable(client, 'pods')]);
-    return { tables: { nodes, pods }, warnings: [] };
+    return { tables: { nodes, pods }, ...(await readRoutes(client, findAddress)) };
   } catch (err) {
-    return { warnings: [`cannot read from the API server: ${errorMessage(err)}`] };
+    return { routes: [], warnings: [`cannot read from the API server: ${errorMessage(err)}`] };
   } finally {
     client?.close();
   }
@@ -85,12 +105,13 @@ async function readTables(stateDirectory: string): Promise<Pick<StatusReport, 't
 export async function readStatus(cluster: LocalCluster): Promise<StatusReport> {
   const backend = await cluster.open();
   const { state, nodes, dashboardUrl, exited = [] } = await backend.status();
-  if (state !== 'running') return { state, nodes, ports: [], hasTunnel: false, warnings: [] };
+  if (state !== 'running') return { state, nodes, ports: [], routes: [], hasTunnel: false, warnings: [] };
 
+  const canPublish = driverTraits[cluster.spec.driver].hasFeatures && exited.length === 0;
   const [tunnel, nodeProblems, api] = await Promise.all([
     updateTunnel(cluster.stateDirectory),
     Promise.all(nodes.map((node) => componentProblems(node).catch(() => []))),
-    readTables(cluster.stateDirectory),
+    readObjects(cluster.stateDirectory, canPublish ? portPublisher(cluster, backend) : undefined),
   ]);
   const hostnames = new Map(nodes.map((node) => [node.name, hostnameOfNode(node)]));
   const warnings = [

@@ -7,19 +7,22 @@ import { hasCode } from '../../client/client-error.ts';
 import { services } from '../../client/resources.ts';
 import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { PublishedPort } from '../../cluster-model/contracts/node.ts';
+import { keyOf } from '../../client/resource.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
 import { poll } from '../../host/poll.ts';
 
 export type PublishedAddress = Pick<PublishedPort, 'host' | 'hostPort'>;
 
-/** Returns undefined while the port is not published. */
-type FindAddress = (
+/** Returns undefined while the port is not published. `RequestedPort` describes `origin`. */
+export type FindAddress = (
   service: Service,
   port: ServicePort,
+  origin?: string,
 ) => PublishedAddress | undefined | Promise<PublishedAddress | undefined>;
 
 const publishMsMax = 30_000;
 const pollMs = 20;
+const referenceForms = '[NAMESPACE/]SERVICE[:PORT], ingress/[NAMESPACE/]NAME or httproute/[NAMESPACE/]NAME';
 const referencePattern = /^(?:([a-z\d-]+)\/)?([a-z\d-]+)(?::([a-z\d-]+))?$/;
 
 export function portUrl(
@@ -45,15 +48,30 @@ async function readService(client: Pick<ApiClient, 'get'>, namespace: string, na
 /** `wantedPort` is a name or a number. Without it, the first port is selected. */
 function selectPort({ metadata, spec }: Service, wantedPort: string | undefined): ServicePort {
   const title = `the Service ${metadata.namespace}/${metadata.name}`;
-  if (spec.type !== 'LoadBalancer' && spec.type !== 'NodePort') {
-    const fix = 'give it the type NodePort or LoadBalancer, or use "kubectl port-forward"';
-    throw new ClusterError('command-failed', `${title} has the type ${spec.type}, which is not published`, fix);
+  if (spec.type === 'ExternalName') {
+    const fix = `connect to ${spec.externalName} directly`;
+    throw new ClusterError('command-failed', `${title} is only another name for ${spec.externalName}`, fix);
   }
   const ports = (spec.ports ?? []).filter(({ protocol }) => protocol !== 'SCTP');
   const selected = ports.find(({ name, port }) => [undefined, name, String(port)].includes(wantedPort));
   if (selected !== undefined) return selected;
   const fix = ports.length === 0 ? 'add one' : `use port ${ports.map(({ port }) => port).join(' or ')}`;
   throw new ClusterError('command-failed', `${title} has no TCP or UDP port ${wantedPort ?? 'at all'}`, fix);
+}
+
+export async function waitForAddress(
+  service: Service,
+  port: ServicePort,
+  findAddress: FindAddress,
+  origin?: string,
+): Promise<PublishedAddress> {
+  const address = await poll(() => findAddress(service, port, origin), publishMsMax, pollMs);
+  if (address !== undefined) return address;
+  throw new ClusterError(
+    'command-failed',
+    `port ${port.port} of the Service ${keyOf(service)} was not published within ${publishMsMax / 1000} s`,
+    'check that the Service has an address and pods',
+  );
 }
 
 /** Waits until the port is published. It does not wait for the Service's pods. */
@@ -64,15 +82,9 @@ export async function serviceUrl(
 ): Promise<string> {
   const [, namespace = 'default', name, wantedPort] = referencePattern.exec(reference) ?? [];
   if (name === undefined || typeof reference !== 'string') {
-    throw new OptionError(`specify a Service as [NAMESPACE/]NAME[:PORT], not ${JSON.stringify(reference)}`);
+    throw new OptionError(`specify ${referenceForms}, not ${JSON.stringify(reference)}`);
   }
   const service = await readService(client, namespace, name);
   const port = selectPort(service, wantedPort);
-  const address = await poll(() => findAddress(service, port), publishMsMax, pollMs);
-  if (address !== undefined) return portUrl(port, address);
-  throw new ClusterError(
-    'command-failed',
-    `port ${port.port} of the Service ${namespace}/${name} was not published within ${publishMsMax / 1000} s`,
-    'check that the Service has an address and pods',
-  );
+  return portUrl(port, await waitForAddress(service, port, findAddress));
 }

@@ -10,7 +10,8 @@ import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
 import { findPublishedPort, publishedPorts } from '../operations/published-ports.ts';
-import { serviceUrl, type PublishedAddress } from '../operations/service-url.ts';
+import { resolveUrl } from '../operations/route-urls.ts';
+import type { PublishedAddress } from '../operations/service-url.ts';
 
 type Container = Pick<StartedTestContainer, 'exec' | 'getHost' | 'getMappedPort'> & { readonly kubeconfig: string };
 
@@ -26,7 +27,21 @@ async function findAddress(
   container: Container,
   service: Service,
   port: ServicePort,
+  origin: string | undefined,
 ): Promise<PublishedAddress | undefined> {
+  const { metadata, spec } = service;
+  if (origin !== undefined) {
+    const fix = `call url('${metadata.namespace}/${metadata.name}:${port.port}'), and send the Host header yourself`;
+    throw new ClusterError('command-failed', `a running container cannot publish a port for ${origin}`, fix);
+  }
+  if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') {
+    const problem = `a running container cannot publish the ClusterIP Service ${metadata.name}`;
+    throw new ClusterError(
+      'command-failed',
+      problem,
+      'give it the type NodePort or LoadBalancer, or use startCluster()',
+    );
+  }
   const number = await containerPort(container, service, port);
   if (number === undefined) return undefined;
   const isUdp = port.protocol === 'UDP';
@@ -43,7 +58,9 @@ export async function containerServiceUrl(container: Container, reference: strin
   const config = parseKubeconfig(container.kubeconfig, { file: 'the container' });
   const client = connectClient(config, { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger });
   try {
-    return await serviceUrl(client, reference, (service, port) => findAddress(container, service, port));
+    return await resolveUrl(client, reference, (service, port, origin) =>
+      findAddress(container, service, port, origin),
+    );
   } finally {
     client.close();
   }

@@ -1,5 +1,6 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import type { Target } from './forward-plan.ts';
+import { routeTo } from './pod-routes.ts';
 
 /** A flow expires after this much idle time, like an established UDP entry in conntrack. */
 const idleMs = 120_000;
@@ -42,7 +43,10 @@ export class Flow {
       this.#isConnected = true;
       if (this.#last !== undefined) socket.send(this.#last);
     });
-    socket.connect(target.port, target.host);
+    routeTo(target).then(
+      () => this.#socket === socket && socket.connect(target.port, target.host),
+      (err: unknown) => socket.emit('error', err),
+    );
   }
 
   /**

@@ -1,14 +1,16 @@
+import { appLabel } from '../../api/ingress-classes.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
-import type { PortMapping } from '../../cluster-model/config/port-mappings.ts';
-import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
-import { addressOfNode, ipv6AddressOf } from '../../cluster-model/contracts/topology.ts';
+import type { ForwardedPort, RequestedPort } from '../../cluster-model/contracts/node.ts';
+import { ipv6AddressOf } from '../../cluster-model/contracts/topology.ts';
 import type { PortRequest } from './forward-listen.ts';
 
 export interface Target {
   readonly host: string;
   readonly port: number;
+  /** The address of the node that leads to `host`, if that is a pod. */
+  readonly via?: string;
   /** Whether a ready pod is behind it. A refusal then means that kube-proxy has yet to add its rule. */
   readonly isReady?: boolean;
 }
@@ -17,49 +19,31 @@ export interface Target {
 export interface PlannedPort extends Omit<ForwardedPort, 'wanted' | 'port' | 'usedBy'> {
   /** Host ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
-  /** Traffic goes to the first target that accepts it. */
+  /** Traffic goes to the first target that accepts it. Without any, it goes to the pods of the Service. */
   readonly targets: readonly Target[];
 }
 
-export const idOf = ({ service, servicePort, protocol, kind, address, candidates }: PlannedPort): string =>
-  `${kind} ${service} ${servicePort}/${protocol} ${kind === 'Mapping' ? `${address} ${candidates[0]}` : ''}`;
+export function idOf({ service, servicePort, protocol, kind, address, candidates, origin = '' }: PlannedPort): string {
+  return `${kind} ${service} ${servicePort}/${protocol} ${kind === 'Mapping' ? `${address} ${candidates[0]}` : origin}`;
+}
 
 export function requestOf(plan: PlannedPort): PortRequest {
   return plan.relayPort === undefined ? plan : { protocol: plan.protocol, candidates: [plan.relayPort] };
 }
 
-/** Returns the user's mappings, followed by the Service ports that they do not publish already. */
-export function withMappings(
-  ofServices: readonly PlannedPort[],
-  mappings: readonly PortMapping[],
-  [anyNode = '']: readonly string[],
+/** Returns the ports that `coxswain url` has asked for, while their Services have them. */
+export function planRequestedPorts(
+  requests: readonly RequestedPort[],
+  services: readonly Service[],
 ): readonly PlannedPort[] {
-  const isMapped = ({ kind, protocol, candidates: [port] }: PlannedPort): boolean =>
-    kind === 'NodePort' &&
-    mappings.some((row) => row.protocol === protocol && row.hostPort === port && row.containerPort === port);
-  /** The node port of an IPv6-only Service is open only at the node's IPv6 address. */
-  const addressOf = (node: string, protocol: string, port: number): string => {
-    const own = ofServices.find(
-      (row) => row.kind === 'NodePort' && row.protocol === protocol && row.candidates[0] === port,
-    );
-    const address = addressOfNode(node, anyNode);
-    return own?.targets[0]?.host.includes(':') === true ? ipv6AddressOf(address) : address;
+  const byName = new Map(services.map((service) => [nameOf(service), service]));
+  const exists = (request: RequestedPort): boolean => {
+    const ports = byName.get(request.service)?.spec.ports ?? [];
+    return ports.some(({ port, protocol = 'TCP' }) => port === request.servicePort && protocol === request.protocol);
   };
-  return [
-    ...mappings.map(
-      ({ listenAddress, hostPort, node, containerPort, protocol, relayPort }): PlannedPort => ({
-        ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
-        kind: 'Mapping',
-        ...(relayPort !== undefined && { relayPort }),
-        targets: [{ host: addressOf(node, protocol, containerPort), port: containerPort }],
-      }),
-    ),
-    ...ofServices.filter((port) => !isMapped(port)),
-  ];
+  return requests.filter(exists).map((request) => ({ ...request, kind: 'ClusterIP', candidates: [0], targets: [] }));
 }
 
-/** The label that the manifests and charts of ingress controllers put on both their IngressClass and their Service. */
-const appLabel = 'app.kubernetes.io/name';
 /** The built-in ingress controller's Service, which serves http://NAME.localhost. */
 const ingressName = 'ingress';
 /** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
@@ -139,7 +123,7 @@ export function portsOfKindCluster(
 ): readonly PlannedPort[] {
   const byName = new Map(services.map((service) => [nameOf(service), service]));
   return ports.filter(({ kind, service: name }) => {
-    if (kind === 'Mapping' || name === `kube-system/${ingressName}`) return true;
+    if (name === `kube-system/${ingressName}`) return true;
     const { spec, status } = byName.get(name) ?? {};
     if (spec?.type === 'NodePort') return kind === 'NodePort';
     return status?.loadBalancer?.ingress?.some(({ ip, hostname }) => ip || hostname) === true;

@@ -1,6 +1,8 @@
 import { existsSync, unwatchFile, watchFile } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
+import { Server } from 'node:net';
 import path from 'node:path';
+import type { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
 import { formatHostPorts, gatewayNamespaceLabel, hostPortsAnnotation } from '../../api/published-ports.ts';
 import { sleep } from '../../base/clock.ts';
@@ -19,24 +21,27 @@ import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../../cluster-model/config/port-mappings.ts';
-import type { ForwardedPort } from '../../cluster-model/contracts/node.ts';
+import type { ForwardedPort, RequestedPort } from '../../cluster-model/contracts/node.ts';
 import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
 import type { HostListener, OpenPorts } from './forward-listen.ts';
 import {
   hostNetworkPorts,
   planPorts,
+  planRequestedPorts,
   idOf,
   onAnyFreePort,
   portsOfKindCluster,
   portsOnNode,
   requestOf,
   servingOrder,
-  withMappings,
   type PlannedPort,
   type Target,
 } from './forward-plan.ts';
 import { stateFiles } from '../../cluster-model/state/layout.ts';
-import { forwardTraffic } from './forward.ts';
+import { forwardToOrigin } from './forward-origin.ts';
+import { connectFirst, forwardTraffic } from './forward.ts';
+import { withMappings } from './plan-mappings.ts';
+import { podTargets } from './pod-targets.ts';
 import { PortClaims } from './port-claims.ts';
 
 export interface ServiceForwarderOptions {
@@ -54,6 +59,7 @@ export interface ServiceForwarderOptions {
   readonly open: OpenPorts;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
   readonly pass?: typeof forwardTraffic;
+  readonly connect?: (targets: readonly Target[]) => Promise<Duplex>;
 }
 
 interface Open {
@@ -82,10 +88,10 @@ function readyEndpoint({ endpoints }: EndpointSlice): Endpoint | undefined {
   return endpoints?.find(({ conditions }) => conditions?.ready !== false);
 }
 
-/** One endpoint shows whether a Service has any, and whether one is ready. */
-function withOneEndpoint(slice: EndpointSlice): EndpointSlice {
-  const endpoint = readyEndpoint(slice) ?? slice.endpoints?.[0];
-  return { ...keepLabels(slice), endpoints: endpoint && [endpoint], ports: slice.ports };
+/** Keeps only what a connection needs, because a cluster can have thousands of endpoints. */
+function trimSlice(slice: EndpointSlice): EndpointSlice {
+  const endpoints = slice.endpoints?.map(({ addresses, conditions, nodeName }) => ({ addresses, conditions, nodeName }));
+  return { ...keepLabels(slice), endpoints };
 }
 
 /** Whether the load balancer `open` would rather have the port of `other`. Its last candidate is any free port. */
@@ -108,7 +114,7 @@ function hostPortOf({ plan, listener }: Open): number | undefined {
   return listener !== undefined && plan.relayPort !== undefined ? plan.candidates[0] : listener?.port;
 }
 
-/** Watches Services, and publishes their node ports and load balancers on the host, beside the user's mappings. */
+/** Watches Services, and publishes the user's mappings, node ports, load balancers and requested ports on the host. */
 export class ServiceForwarder implements Runnable {
   readonly name = 'forward services';
   readonly #options: ServiceForwarderOptions;
@@ -119,6 +125,8 @@ export class ServiceForwarder implements Runnable {
   readonly #open = new Map<string, Open>();
   readonly #claims: PortClaims | undefined;
   #hasReadyPod: (service: string) => boolean = () => false;
+  #podTargets: (service: string, plan: PlannedPort) => readonly Target[] = () => [];
+  #requests: readonly RequestedPort[] = [];
   readonly #isKindCluster: boolean;
   readonly #isTemporary: boolean;
   constructor(options: ServiceForwarderOptions, deps: ClientDependencies) {
@@ -167,19 +175,29 @@ export class ServiceForwarder implements Runnable {
     const informer = new Informer(client, services, {}, this.#deps);
     const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
     const classes = new Informer(client, ingressClasses, {}, this.#deps);
-    const indexes = { readyService: (slice: EndpointSlice) => (readyEndpoint(slice) ? servedBy(slice) : []) };
-    const slices = new Informer(client, endpointSlices, { transform: withOneEndpoint, indexes }, this.#deps);
+    const indexes = {
+      service: servedBy,
+      readyService: (slice: EndpointSlice) => (readyEndpoint(slice) ? servedBy(slice) : []),
+    };
+    const slices = new Informer(client, endpointSlices, { transform: trimSlice, indexes }, this.#deps);
     this.#hasReadyPod = (service) => slices.byIndex('readyService', service).length > 0;
+    this.#podTargets = (key, plan) => {
+      const service = informer.get(key);
+      const choice = { anyNode: this.#options.nodes[0] ?? '', randomFraction: this.#deps.random.next() };
+      return service === undefined ? [] : podTargets(service, plan, slices.byIndex('service', key), choice);
+    };
     for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
     slices.onChange(({ object, previous }) => {
       if (previous === undefined || servedBy(object).length !== servedBy(previous).length) queue.add('ports');
     });
     const { stateDirectory } = this.#options;
-    const watched = { clock, fallbackMs: lookAgainMs, names: [stateFiles.portMappings.name] };
+    const names = [stateFiles.portMappings.name, stateFiles.requestedPorts.name];
+    const watched = { clock, fallbackMs: lookAgainMs, names };
     const stopWatching =
       stateDirectory === undefined ? undefined : watchPath(stateDirectory, watched, () => queue.add('ports'));
     const sync = async (): Promise<void> => {
       const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
+      this.#requests = stateDirectory === undefined ? [] : (stateFiles.requestedPorts.read(stateDirectory) ?? []);
       const withEndpoints = new Set(slices.list().flatMap(servedBy));
       const reservedPorts = hostNetworkPorts(slices.list(), this.#options.nodes);
       await this.sync(informer.list(), classes.list(), mappings, withEndpoints, reservedPorts);
@@ -199,9 +217,11 @@ export class ServiceForwarder implements Runnable {
   /** Tells the ingress controller its ports on the host. */
   async #annotate(client: ApiClient, service: Service, signal: AbortSignal): Promise<void> {
     const ports = new Map<number, number>();
-    for (const { plan, listener } of this.#open.values()) {
-      const isOwn = plan.service === serviceKey(service) && plan.kind === 'LoadBalancer';
-      if (isOwn && listener !== undefined) ports.set(plan.servicePort, listener.port);
+    for (const open of this.#open.values()) {
+      const { kind, servicePort, mappedService } = open.plan;
+      const owner = kind === 'LoadBalancer' ? open.plan.service : mappedService;
+      const hostPort = hostPortOf(open);
+      if (owner === serviceKey(service) && hostPort !== undefined) ports.set(servicePort, hostPort);
     }
     const text = formatHostPorts(ports);
     if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;
@@ -229,11 +249,11 @@ export class ServiceForwarder implements Runnable {
   ): Promise<void> {
     const { nodes, isOnNode = false } = this.#options;
     this.#serving = servingOrder(this.#serving, rows, withEndpoints);
-    const ofServices = planPorts(rows, nodes, classes, this.#serving);
-    const all = isOnNode
+    const planned = planPorts(rows, nodes, classes, this.#serving);
+    const ofServices = this.#isKindCluster ? portsOfKindCluster(planned, rows) : planned;
+    const published = isOnNode
       ? portsOnNode(ofServices, rows, this.#serving, reservedPorts)
-      : withMappings(ofServices, mappings, nodes);
-    const published = this.#isKindCluster ? portsOfKindCluster(all, rows) : all;
+      : [...withMappings(ofServices, mappings, nodes), ...planRequestedPorts(this.#requests, rows)];
     const wanted = new Map(published.map((plan) => [idOf(plan), this.#isTemporary ? onAnyFreePort(plan) : plan]));
     // Mappings have priority, so a change reassigns all ports. Established connections stay open.
     const isRemapped = JSON.stringify(mappings) !== this.#mappings;
@@ -254,7 +274,7 @@ export class ServiceForwarder implements Runnable {
       else open.plan = plan;
     }
     if (fresh.length > 0) await this.#listen(fresh, closed);
-    if (fresh.length > 0 || closed.length > 0) await this.#write();
+    await this.#write();
     await this.#claimOpenPorts();
   }
 
@@ -269,7 +289,9 @@ export class ServiceForwarder implements Runnable {
     await this.#claims?.add(claims);
   }
 
-  #targets({ service, targets }: PlannedPort): readonly Target[] {
+  #targets(plan: PlannedPort): readonly Target[] {
+    const { mappedService: service = plan.service, targets } = plan;
+    if (targets.length === 0) return this.#podTargets(service, plan);
     return this.#hasReadyPod(service) ? targets.map((target) => ({ ...target, isReady: true })) : targets;
   }
 
@@ -308,14 +330,22 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
+  #serve(open: Open, { server }: HostListener): void {
+    const { pass = forwardTraffic, connect = connectFirst } = this.#options;
+    const { origin } = open.plan;
+    const targets = (): readonly Target[] => this.#targets(open.plan);
+    if (origin === undefined || !(server instanceof Server)) pass(server, targets);
+    else forwardToOrigin(server, new URL(origin), () => connect(targets()));
+  }
+
   async #listen(fresh: readonly PlannedPort[], closed: readonly Open[]): Promise<void> {
     const reported = new Set(closed.filter(({ listener }) => listener === undefined).map(({ plan }) => idOf(plan)));
-    const { pass = forwardTraffic, open: openPorts } = this.#options;
+    const { open: openPorts } = this.#options;
     const listeners = await (this.#claims?.open(fresh, openPorts) ?? openPorts(fresh.map(requestOf)));
     for (const [index, plan] of fresh.entries()) {
       const open: Open = { plan, listener: listeners[index] };
       this.#open.set(idOf(plan), open);
-      if (open.listener !== undefined) pass(open.listener.server, () => this.#targets(open.plan));
+      if (open.listener !== undefined) this.#serve(open, open.listener);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
       if (open.listener !== undefined && [open.listener.port, 0].includes(plan.relayPort ?? candidates[0] ?? 0))
@@ -327,12 +357,14 @@ export class ServiceForwarder implements Runnable {
 
   async #write(): Promise<void> {
     const rows = [...this.#open.values()].map((open): ForwardedPort => {
-      const { service, servicePort, protocol, kind, candidates, address, relayPort } = open.plan;
+      const { service, servicePort, protocol, kind, candidates, address, relayPort, origin, mappedService } = open.plan;
       const port = hostPortOf(open);
       const holders = this.#betterPortHolders(open);
       return {
         ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
         ...(address !== undefined && { address }),
+        ...(origin !== undefined && { origin }),
+        ...(mappedService !== undefined && { mappedService }),
         ...(port !== undefined && { port }),
         ...(relayPort !== undefined && { relayPort }),
         ...(holders.length > 0 && { usedBy: Object.fromEntries(holders) }),

@@ -3,7 +3,8 @@ import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import type { Service, ServiceSpec } from '../../generated/types/core-v1.ts';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
-import { planPorts, portsOfKindCluster, withMappings } from './forward-plan.ts';
+import { planPorts, portsOfKindCluster } from './forward-plan.ts';
+import { withMappings } from './plan-mappings.ts';
 
 const nodes = ['192.168.1.10', '192.168.1.101'];
 const service = (name: string, spec: ServiceSpec, ip?: string): Service => ({

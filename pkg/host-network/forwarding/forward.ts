@@ -9,6 +9,7 @@ import { abortConnection, splice } from '../../base/splice.ts';
 import { serveUntil } from '../../host/serve-until.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
 import type { Target } from './forward-plan.ts';
+import { routeTo } from './pod-routes.ts';
 import { RelaySocket } from './relay-socket.ts';
 
 /** A node that is off does not respond at all, so the next one is tried after this timeout. */
@@ -19,9 +20,11 @@ const retriesMax = 100;
 
 async function tryEachTarget(targets: readonly Target[], newSocket: () => Socket): Promise<Socket> {
   let cause: unknown = new Error('there is no target');
-  for (const [index, { host, port }] of targets.entries()) {
+  for (const [index, target] of targets.entries()) {
+    const { host, port } = target;
     let timer: NodeJS.Timeout | undefined;
     try {
+      await routeTo(target);
       const socket = newSocket().setNoDelay(true);
       socket.on('error', () => undefined).connect({ host, port });
       // The last target gets the operating system's timeout.

@@ -1,26 +1,16 @@
-import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { rmSync, statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { forwardedHeaders, relayRequest, relayUpgradeRequest, respondWithText } from '../../base/http/reverse-proxy.ts';
 import { aborted, onAbort } from '../../base/signals.ts';
-import { abortConnection, splice } from '../../base/splice.ts';
+import { abortConnection } from '../../base/splice.ts';
 import { Failure } from '../failure.ts';
 import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
-
-/** Hop-by-hop headers, which a proxy must not forward. */
-const hopByHopHeaders = new Set([
-  'connection',
-  'host',
-  'keep-alive',
-  'proxy-connection',
-  'te',
-  'trailer',
-  'transfer-encoding',
-]);
 
 /** Runs a local proxy that forwards requests to the API server with the user's credentials. */
 export async function serveApi(transport: LazyTransport, options: ProxyOptions, signal: AbortSignal): Promise<void> {
@@ -83,28 +73,10 @@ function proxyRequest(
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  const reject = ({ status, text, location }: Rejection): void => {
-    const headers = { 'content-type': 'text/plain; charset=utf-8', ...(location !== undefined && { location }) };
-    response.writeHead(status, headers).end(`${text}\n`);
-  };
   const path = route(options, request);
-  if (typeof path !== 'string') return reject(path);
-  const onward = transport.request(request.method ?? 'GET', path, forwarded(request), options.appendsServerPath);
-  onward.on('response', (reply) => {
-    // A watch may send nothing for a long time, so the client needs the headers now.
-    response.writeHead(reply.statusCode ?? 502, forwarded(reply)).flushHeaders();
-    reply.on('error', () => response.destroy()).pipe(response);
-  });
-  onward.on('error', (err) => {
-    if (response.headersSent) response.destroy();
-    else reject({ status: 500, text: errorMessage(err) });
-  });
-  response.on('close', () => onward.destroy());
-  request.pipe(onward);
-}
-
-function forwarded({ headers }: IncomingMessage): OutgoingHttpHeaders {
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !hopByHopHeaders.has(name)));
+  if (typeof path !== 'string') return respondWithText(response, path.status, path.text, path.location);
+  const onward = transport.request(request.method ?? 'GET', path, forwardedHeaders(request), options.appendsServerPath);
+  relayRequest(onward, response, { errorStatus: 500 });
 }
 
 /** Proxies a connection upgrade, such as a WebSocket. */
@@ -124,27 +96,8 @@ function proxyUpgrade(
   const onward = transport.request(
     request.method ?? 'GET',
     path,
-    { ...forwarded(request), connection: 'Upgrade' },
+    { ...forwardedHeaders(request), connection: 'Upgrade' },
     options.appendsServerPath,
   );
-  const begin = (reply: IncomingMessage): void => {
-    // Node.js decodes a chunked body, so the end of the connection marks the end of a rejection.
-    const lines = reply.rawHeaders.flatMap((name, at, all) =>
-      at % 2 === 0 && name.toLowerCase() !== 'transfer-encoding' ? [`${name}: ${all[at + 1] ?? ''}\r\n`] : [],
-    );
-    socket.write(`HTTP/1.1 ${reply.statusCode ?? 502} ${reply.statusMessage ?? ''}\r\n${lines.join('')}\r\n`);
-  };
-  onward.on('upgrade', (reply, upstream: Duplex, first: Buffer) => {
-    begin(reply);
-    socket.write(first);
-    upstream.write(head);
-    void splice(socket, upstream);
-  });
-  onward.on('response', (reply) => {
-    begin(reply);
-    reply.on('error', () => abortConnection(socket)).pipe(socket);
-  });
-  onward.on('error', () => socket.destroy());
-  socket.on('close', () => onward.destroy());
-  onward.end();
+  relayUpgradeRequest(onward, socket, head);
 }

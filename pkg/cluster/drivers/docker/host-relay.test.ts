@@ -13,6 +13,8 @@ import { Multiplexer } from './multiplexer.ts';
 import { relayToHost } from './relay-to-host.ts';
 import { joinStreams } from '../../../base/join-streams.ts';
 
+jest.mock('../../../host-network/forwarding/pod-routes.ts', () => ({ routeTo: () => Promise.resolve() }));
+
 const cleanUps: (() => unknown)[] = [];
 afterEach(() => Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp())));
 
@@ -51,6 +53,8 @@ test('a container reaches the ports and clusters that the host offers now, and n
     send(JSON.stringify({ protocol: 'tcp', targets: [{ host: '127.0.0.1', port }] }));
   expect(await dial(first)).toBe('first');
   expect(await dial(second)).toBe('reset');
+  const routed = { host: '127.0.0.1', port: first, via: '192.0.2.1' };
+  expect(await send(JSON.stringify({ protocol: 'tcp', targets: [routed] }))).toBe('reset');
   expect(await send(`${clusterRequestPrefix}spoke`)).toBe('API server');
   expect(await send(`${clusterRequestPrefix}other`)).toBe('reset');
   relay.offer({ ports: [second], clusters: [] });

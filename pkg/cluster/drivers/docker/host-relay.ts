@@ -9,6 +9,7 @@ import { onAbort } from '../../../base/signals.ts';
 import { splice } from '../../../base/splice.ts';
 import { loopbackAddresses } from '../../../host-network/forwarding/forward-loopback.ts';
 import { Multiplexer } from './multiplexer.ts';
+import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
 import { relayStream } from './relay.ts';
 
 const restartMs = 1_000;
@@ -79,11 +80,10 @@ export class HostRelay {
     } else if (request.startsWith(clusterRequestPrefix)) {
       this.#serveCluster(stream, request.slice(clusterRequestPrefix.length));
     } else {
-      relayStream(
-        stream,
-        request,
-        ({ host, port }) => loopbackAddresses.includes(host) && this.#offer.ports.includes(port),
-      );
+      // `via` would change the host's routes.
+      const isOffered = ({ host, port, via }: Target): boolean =>
+        via === undefined && loopbackAddresses.includes(host) && this.#offer.ports.includes(port);
+      relayStream(stream, request, isOffered);
     }
   }
 

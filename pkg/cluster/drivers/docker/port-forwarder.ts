@@ -112,6 +112,7 @@ export class PortForwarder {
       clustersDirectory,
       open: openPorts,
       pass: relay.pass.bind(relay),
+      connect: relay.connect.bind(relay),
     };
     const names = [forwarderFiles.addresses.name, forwarderFiles.kubeconfig.name];
     const watched = { clock: deps.clock, fallbackMs, names };

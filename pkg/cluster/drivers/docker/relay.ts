@@ -89,7 +89,11 @@ export class RelayClient {
       forwardDatagrams(server, targets, (reply) => this.#flow(targets, reply));
       return;
     }
-    relayConnections(server, () => this.#open('tcp', targets()));
+    relayConnections(server, () => this.connect(targets()));
+  }
+
+  connect(targets: readonly Target[]): Promise<Duplex> {
+    return this.#open('tcp', targets);
   }
 
   #flow(targets: () => readonly Target[], reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {

@@ -1,0 +1,116 @@
+import type { ApiClient } from '../../client/api-client.ts';
+import { errorFromResponse } from '../../client/client-error.ts';
+import { keyOf, type ApiObject, type Resource } from '../../client/resource.ts';
+import { listRouteUrls, resolveUrl } from './route-urls.ts';
+import type { FindAddress } from './service-url.ts';
+
+type Client = Pick<ApiClient, 'get' | 'list'>;
+
+function object(kind: string, key: string, fields: object): ApiObject {
+  const [namespace, name] = key.split('/');
+  return { apiVersion: 'v1', kind, metadata: { namespace, name }, ...fields };
+}
+
+const balancer = { loadBalancer: { ingress: [{ ip: '192.0.2.200' }] } };
+const ports = [{ port: 80 }, { port: 443 }];
+const controller = object('Service', 'kube-system/ingress', { spec: { ports }, status: balancer });
+const readySlice = object('EndpointSlice', 'kube-system/ingress', { endpoints: [{ addresses: ['10.244.0.2'] }] });
+
+function clientWith(...objects: readonly ApiObject[]): Client {
+  const ofKind = ({ kind }: Resource): readonly ApiObject[] =>
+    [controller, readySlice, ...objects].filter((candidate) => candidate.kind === kind);
+  return {
+    list: async (resource: Resource) => ({ items: ofKind(resource) }),
+    get: async (resource: Resource, metadata: ApiObject['metadata']) =>
+      ofKind(resource).find((candidate) => keyOf(candidate) === keyOf({ metadata })) ??
+      Promise.reject(errorFromResponse(404, 'not found', undefined)),
+  } as unknown as Client;
+}
+
+let published: string[];
+beforeEach(() => {
+  published = [];
+});
+
+const findAddress: FindAddress = (service, { port }, origin) => {
+  published.push(`${keyOf(service)}:${port} ${origin ?? 'as it is'}`);
+  return { host: '127.0.0.1', hostPort: origin === undefined ? 8080 : 40_000 };
+};
+
+const rule = (host: string | undefined, ...paths: readonly string[]): object => ({
+  host,
+  http: { paths: paths.map((path) => ({ path })) },
+});
+const ingress = (spec: object, status: object = balancer): ApiObject =>
+  object('Ingress', 'default/web', { spec, status });
+
+test.each([
+  [{ defaultBackend: {} }, 'http://127.0.0.1:8080', '80 as it is'],
+  [{ rules: [rule(undefined, '/api')] }, 'http://127.0.0.1:8080/api', '80 as it is'],
+  [{ rules: [rule('a.test', '/api', '/')] }, 'http://127.0.0.1:40000', '80 http://a.test'],
+  [{ rules: [rule('*.a.test', '/app(/|$)(.*)')] }, 'http://127.0.0.1:40000/app', '80 http://www.a.test'],
+  [{ rules: [rule('a.test', '/?(.*)')] }, 'http://127.0.0.1:40000', '80 http://a.test'],
+  [{ rules: [rule('a.test', '/')], tls: [{ hosts: ['*.test'] }] }, 'http://127.0.0.1:40000', '443 https://a.test'],
+])('the Ingress %j has the URL %s', async (spec, url, port) => {
+  expect(await resolveUrl(clientWith(ingress(spec)), 'ingress/web', findAddress)).toBe(url);
+  expect(published).toEqual([`kube-system/ingress:${port}`]);
+});
+
+test('a reference selects a namespace and a host', async () => {
+  const client = clientWith(ingress({ rules: [rule('a.test', '/'), rule('b.test', '/')] }));
+  await resolveUrl(client, 'ingress/default/web:b.test', findAddress);
+  expect(published).toEqual(['kube-system/ingress:80 http://b.test']);
+  await expect(resolveUrl(client, 'ingress/web:c.test', findAddress)).rejects.toThrow('has no host c.test');
+  await expect(resolveUrl(client, 'ingress/shop/web', findAddress)).rejects.toThrow('shop/web does not exist');
+});
+
+test('a Service of the namespace "ingress" comes before an Ingress', async () => {
+  const client = clientWith(ingress({}), object('Service', 'ingress/web', { spec: { ports } }));
+  await resolveUrl(client, 'ingress/web', findAddress);
+  expect(published).toEqual(['ingress/web:80 as it is']);
+});
+
+test('a controller that reports "localhost" is found by the label of its class', async () => {
+  const labels = { 'app.kubernetes.io/name': 'ingress-nginx' };
+  const client = clientWith(
+    ingress({ ingressClassName: 'nginx' }, { loadBalancer: { ingress: [{ hostname: 'localhost' }] } }),
+    object('IngressClass', '', { metadata: { name: 'nginx', labels } }),
+    object('Service', '', { metadata: { namespace: 'edge', name: 'nginx', labels }, spec: { ports } }),
+  );
+  await resolveUrl(client, 'ingress/web', findAddress);
+  expect(published).toEqual(['edge/nginx:80 as it is']);
+});
+
+describe('an HTTPRoute', () => {
+  const listeners = [
+    { name: 'tls', port: 443, protocol: 'HTTPS', hostname: 'a.test' },
+    { name: 'other', port: 80, protocol: 'HTTP', hostname: 'b.test' },
+    { name: 'plain', port: 80, protocol: 'HTTP', hostname: '*.test' },
+  ];
+  const gateway = object('Gateway', 'default/edge', {
+    spec: { listeners },
+    status: { addresses: [{ value: '192.0.2.200' }] },
+  });
+  const conditions = [{ type: 'Accepted', status: 'True' }];
+
+  test.each([
+    [['a.test'], undefined, '80 http://a.test'],
+    [['*.test'], 'tls', '443 https://a.test'],
+    [[], 'other', '80 http://b.test'],
+  ])('for %j at the listener %s needs %s', async (hostnames, sectionName, port) => {
+    const route = object('HTTPRoute', 'default/web', {
+      spec: { hostnames, rules: [{ matches: [{ path: { value: '/v1' } }] }] },
+      status: { parents: [{ parentRef: { name: 'edge', sectionName }, conditions }] },
+    });
+    expect(await resolveUrl(clientWith(gateway, route), 'httproute/web', findAddress)).toBe(
+      'http://127.0.0.1:40000/v1',
+    );
+    expect(published).toEqual([`kube-system/ingress:${port}`]);
+  });
+});
+
+test('the list has the name of a host below localhost, and no URL for an Ingress without a controller', async () => {
+  const served = ingress({ rules: [rule('shop.localhost', '/'), rule('a.test', '/')] });
+  const routes = await listRouteUrls(clientWith(served, ingress({}, {})), findAddress);
+  expect(routes.map(({ url }) => url)).toEqual(['http://shop.localhost:8080', 'http://127.0.0.1:40000', undefined]);
+});
