@@ -103,10 +103,10 @@ const apiPort = (port: number): Request => ({
   kindFile: { networking: { apiServerPort: port } },
   variables: [`PORT=${port}`],
 });
-const gate = (name: string): Request => ({
-  flags: [`--feature-gates=${name}=true`],
-  options: { featureGates: { [name]: true } },
-  kindFile: { featureGates: { [name]: true } },
+const gate = (name: string, isOn = true): Request => ({
+  flags: [`--feature-gates=${name}=${isOn}`],
+  options: { featureGates: { [name]: isOn } },
+  kindFile: { featureGates: { [name]: isOn } },
   variables: null,
 });
 const oneWorker: Request = {
@@ -130,7 +130,7 @@ const invalidRequests: readonly (readonly [string, Request, string])[] = [
   ['a pod range among the Services', podRange('10.96.0.0/16'), 'overlap'],
   ['an unknown gate', gate('Typo'), 'unrecognized feature gate: Typo'],
   ['a gate without effect', gate('QOSReserved'), 'QOSReserved=true is not supported'],
-  ['a gate of an earlier version', gate('AnyVolumeDataSource'), 'select Kubernetes 1.3'],
+  ['a gate of an earlier version', gate('WindowsHostNetwork', false), 'select Kubernetes 1.3'],
   ['a missing snapshot', { from: 'missing.tar' }, 'missing.tar'],
   [
     'a saved cluster with a pod range',

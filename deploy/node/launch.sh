@@ -26,10 +26,9 @@ make_cgroup "$cgroup"
 set_cpu_weight "$cgroup" "$weight"
 
 launch() {
-  # The sandbox has copies of the host's mounts, which must go when the host unmounts them. A node drops its copies.
-  local propagation=private
-  [ "${1##*/}" != init-sandbox.sh ] || propagation=slave
-  local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --propagation "$propagation")
+  # The sandbox has copies of the host's mounts, which must go when the host unmounts them. A node drops its
+  # copies, except for the shared paths that follow the host.
+  local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --propagation slave)
   local init=(tini-static -- /bin/bash "$@")
   join_cgroup "$cgroup"
   is_unified || exec setsid unshare --cgroup "${flags[@]}" -- "${init[@]}"

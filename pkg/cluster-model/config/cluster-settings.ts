@@ -7,6 +7,8 @@ export interface HostMount {
   readonly readOnly: boolean;
   /** Set if `hostPath` was a regular file when the mount was added. */
   readonly isFile?: boolean;
+  /** Set if nodes also see what the host mounts below `hostPath` after their boot. */
+  readonly followsHost?: true;
   /** Limits the mount to one node. */
   readonly node?: string;
 }

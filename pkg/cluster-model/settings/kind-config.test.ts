@@ -12,6 +12,9 @@ const patches = (...texts: string[]): string => `kubeadmConfigPatches: ${JSON.st
 const registry = (text: string, plugin = 'io.containerd.grpc.v1.cri'): string =>
   `containerdConfigPatches: ${JSON.stringify([`[plugins."${plugin}".registry]\n${text}`])}`;
 
+const containerd = (text: string, plugin = 'io.containerd.grpc.v1.cri'): string =>
+  `containerdConfigPatches: ${JSON.stringify([`[plugins."${plugin}"]\n${text}`])}`;
+
 const jsonPatch = (operation: string): string =>
   `kubeadmConfigPatchesJSON6902: [{kind: ClusterConfiguration, patch: "[${operation}]"}]`;
 const mountAt = (containerPath: string, fields = ''): string =>
@@ -20,13 +23,15 @@ const mountAt = (containerPath: string, fields = ''): string =>
 test.each([
   ['networking: {dnsSearch: [a]}', 'networking.dnsSearch is not supported'],
   ['containerdConfigPatchesJSON6902: [a]', 'containerdConfigPatchesJSON6902 is not supported'],
-  ['containerdConfigPatches: ["[debug]\\nlevel = \'info\'"]', '[0].debug is not supported: only the registry settings'],
+  [containerd('enable_cdi = false'), 'enable_cdi is not supported: the nodes have true'],
+  [containerd('containerd.snapshotter = "stargz"'), 'snapshotter is not supported: the nodes have "overlayfs"'],
+  [containerd('containerd.runtimes.wasm.runtime_type = "a"'), 'runtime_type is not supported: a kind file cannot set'],
   [registry('config_path = "/other"'), 'config_path is not supported'],
   [registry('mirrors."*".endpoint = ["https://a.example"]'), 'a mirror needs the name of its registry'],
   [registry('configs."a.example".tls.insecure_skip_verify = true'), 'with --ca'],
   [registry('configs."a.example".auth.password = "secret"'), 'docker login a.example'],
   [patches('{kind: ClusterConfiguration, kubernetesVersion: v1.30.0}'), "the tag of the nodes' image selects"],
-  [patches('{kind: ClusterConfiguration, etcd: {local: {dataDir: /tmp/etcd}}}'), 'etcd.local.dataDir is not supported'],
+  [patches('{kind: ClusterConfiguration, controlPlaneEndpoint: a}'), 'Coxswain determines this field'],
   [patches('{kind: KubeletConfiguration, resolvConf: /other}'), '[0].resolvConf is not supported'],
   [patches('{kind: InitConfiguration, skipPhases: [certs]}'), 'only add-ons can be skipped'],
   [jsonPatch('{op: remove, path: /apiServer/certSANs}'), '"remove" at "/apiServer/certSANs" is not supported'],
@@ -34,8 +39,6 @@ test.each([
   [jsonPatch('{op: add, path: /no/parent, value: a}'), 'kubeadmConfigPatchesJSON6902[0]: '],
   ['nodes: [{extraPortMappings: [{containerPort: 80, protocol: SCTP}]}]', 'SCTP is not forwarded'],
   ['nodes: [{gpus: all}]', 'nodes have no GPUs'],
-  [mountAt('/a', 'propagation: Bidirectional'), 'propagation is not supported'],
-  [mountAt('/var/lib/etcd'), 'a mount at /var/lib/etcd is not supported'],
   [mountAt('/var/log/'), 'a mount at /var/log/ is not supported'],
   ['nodes: [{image: "kindest/node:v1.36.0"}, {role: worker, image: "kindest/node:v1.37.0"}]', 'one Kubernetes version'],
 ])('%s cannot be applied, and is rejected', (text, message) => {
@@ -49,6 +52,14 @@ test.each([
   [`nodes: [{}, {role: worker, ${patches('{kind: KubeletConfiguration, maxPods: 9}')}}]`, 'this node does not use'],
   [patches('{kind: ClusterConfiguration, imageRepository: a}'), '[0].imageRepository is not needed'],
   [mountAt('/a', 'selinuxRelabel: true'), 'selinuxRelabel is not needed'],
+  [mountAt('/a', 'propagation: Bidirectional'), 'the host does not see the mounts that the node makes'],
+  [mountAt('/var/lib/etcd'), 'the mount at /var/lib/etcd is ignored'],
+  [patches('{kind: ClusterConfiguration, etcd: {local: {dataDir: /tmp/etcd}}}'), 'dataDir is ignored: it changes only'],
+  [patches('{kind: InitConfiguration, kubeletExtraArgs: {v: 2}}'), 'kubeadm has no such field'],
+  [patches('{kind: KubeProxyConfiguration, clientConnection: {qps: 50}}'), 'qps is ignored: it changes only'],
+  [containerd('max_concurrent_downloads = 8'), 'max_concurrent_downloads is ignored: it changes only'],
+  [containerd('containerd.snapshotter = "native"'), 'snapshotter is ignored: it changes only'],
+  [containerd('containerd.runtimes.runc.options.SystemdCgroup = true'), 'SystemdCgroup is not needed'],
 ])('%s has one warning', (text, warning) => {
   expect(kind(text).warnings).toEqual([expect.stringContaining(warning)]);
 });
@@ -57,6 +68,28 @@ test("a patch may repeat kind's own values", () => {
   const { spec, warnings } = kind(patches('{kind: KubeletConfiguration, cgroupDriver: systemd, cgroupRoot: /kubelet}'));
   expect(spec.kubeadmPatches).toBeUndefined();
   expect(warnings).toEqual([]);
+});
+
+test.each([
+  containerd('enable_cdi = true'),
+  containerd('cdi_spec_dirs = ["/etc/cdi", "/var/run/cdi"]', 'io.containerd.cri.v1.runtime'),
+  containerd('containerd.snapshotter = "overlayfs"'),
+  containerd('snapshotter = "overlayfs"', 'io.containerd.cri.v1.images'),
+  containerd('disable = false', 'io.containerd.nri.v1.nri'),
+  patches('{kind: InitConfiguration, localAPIEndpoint: {bindPort: 6443}}'),
+])('%s asks for what the nodes have', (text) => {
+  expect(kind(text)).toEqual(kind(''));
+});
+
+test("a mount can follow the host's mounts, and one for etcd's data is left out", () => {
+  expect(kind(mountAt('/a', 'propagation: HostToContainer')).spec.mounts).toMatchObject([{ followsHost: true }]);
+  expect(kind(mountAt('/var/lib/etcd')).spec.mounts).toBeUndefined();
+});
+
+test('a gate whose feature the default version always has is left out, unless the file names a version', () => {
+  const gates = 'featureGates: {DynamicResourceAllocation: true, SidecarContainers: false, GangScheduling: true}';
+  expect(kind(gates).spec.featureGates).toEqual({ SidecarContainers: false, GangScheduling: true });
+  expect(kind(gates, 'kindest/node:v1.34.0').spec.featureGates).toHaveProperty('DynamicResourceAllocation', true);
 });
 
 test('a JSON patch replaces a field', () => {

@@ -1,8 +1,10 @@
 /** Translates kind's v1alpha4 configuration, as `kind-file.ts` has decoded it. An unsupported field is an error. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { fixedGates } from '../../api/features/fixed-gates.ts';
+import { gateStateIn, isOnByDefault } from '../../api/features/gate.ts';
 import type { JsonValue } from '../../base/json.ts';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { kubernetesVersions, newestKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isIpv6, parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
@@ -10,7 +12,7 @@ import { apiPort, nodeSpecsOf } from '../contracts/topology.ts';
 import { type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
-import { applyContainerdPatches } from './kind-registries.ts';
+import { applyContainerdPatches } from './kind-containerd.ts';
 import { reject, Translation, unsupported, type KindNode } from './kind-translation.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
 import { versionOfImage } from './kind-image-version.ts';
@@ -19,30 +21,45 @@ import { versionOfImage } from './kind-image-version.ts';
 const isNewDirectory = (file: string): boolean =>
   !existsSync(file) && path.extname(file) === '' && !/^\/(dev|proc|sys|run|var\/run|lib|usr|etc|boot)(\/|$)/.test(file);
 
-/** kind files move these out of a node's container, for speed or to keep them. Coxswain's nodes manage them. */
-const dataDirectories = ['/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/log'];
+/** kind files move these out of a node's container for speed. A copy of the cluster could not share them. */
+const tunedDirectories = ['/var/lib/containerd', '/var/lib/etcd'];
+/** A script would miss their files on the host. */
+const nodeDirectories = ['/var/lib/kubelet', '/var/log'];
+const inStateDirectory = "nodes keep that directory in the cluster's state directory";
 
-function mountOf(mount: Fields, directory: string, result: Translation): HostMount {
+function propagationOf(mount: Fields, result: Translation): Pick<HostMount, 'followsHost'> {
+  const mode = mount.parsed('propagation', (text) => choiceOf(text, ['None', 'HostToContainer', 'Bidirectional']));
+  if (mode === 'Bidirectional') {
+    result.warnings.push(`${mount.pathOf('propagation')}: the host does not see the mounts that the node makes`);
+  }
+  return mode === undefined || mode === 'None' ? {} : { followsHost: true };
+}
+
+/** Returns undefined for a mount that is left out. */
+function mountOf(mount: Fields, directory: string, result: Translation): HostMount | undefined {
   if (mount.boolean('selinuxRelabel') === true) {
     result.warnings.push(`${mount.pathOf('selinuxRelabel')} is not needed: SELinux does not confine the nodes`);
   }
-  mount.parsed('propagation', (text) => choiceOf(text, ['None', 'HostToContainer', 'Bidirectional']));
-  reject(mount, 'propagation', 'mounts do not propagate between the host and the nodes', 'None');
+  const propagation = propagationOf(mount, result);
   const [given, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
-  if (dataDirectories.includes(nodePathOf(nodePath))) {
-    throw unsupported(`a mount at ${nodePath}`, "nodes keep that directory in the cluster's state directory");
+  if (tunedDirectories.includes(nodePathOf(nodePath))) {
+    result.warnings.push(`the mount at ${nodePath} is ignored: ${inStateDirectory}, until the cluster is deleted`);
+    return undefined;
   }
+  if (nodeDirectories.includes(nodePathOf(nodePath))) throw unsupported(`a mount at ${nodePath}`, inStateDirectory);
   const [hostPath, readOnly] = [hostPathOf(given, directory), mount.boolean('readOnly') ?? false];
-  if (!isNewDirectory(hostPath)) return hostMount({ hostPath: given, nodePath, readOnly }, directory);
+  if (!isNewDirectory(hostPath)) {
+    return { ...hostMount({ hostPath: given, nodePath, readOnly }, directory), ...propagation };
+  }
   result.directories.push(hostPath);
-  return { hostPath, nodePath: nodePathOf(nodePath), readOnly };
+  return { hostPath, nodePath: nodePathOf(nodePath), readOnly, ...propagation };
 }
 
 function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
   const ofNodes = nodes.flatMap(({ name, fields }) => {
     const listed = fields.list('extraMounts', (item, source) => [new Fields(item, 'any', source), source] as const);
     const mounts = (listed ?? []).map(([mount, source]) => withSource(source, () => mountOf(mount, directory, result)));
-    return mounts.map((mount) => ({ node: name, mount }));
+    return mounts.flatMap((mount) => (mount === undefined ? [] : { node: name, mount }));
   });
   for (const row of ofNodes) {
     const same = ofNodes.filter(({ mount }) => JSON.stringify(mount) === JSON.stringify(row.mount));
@@ -171,6 +188,23 @@ function requestedVersion(
   return image ? withSource('--image', () => versionOfImage(image)) : versionOfNodes(nodes);
 }
 
+/** Whether the newest version has removed the gate, and always has its feature. */
+function isGraduated(gate: string): boolean {
+  const history = fixedGates.get(gate) ?? {};
+  const lastState = kubernetesVersions.map((version) => gateStateIn(history, version)).findLast(Boolean);
+  return gateStateIn(history, newestKubernetesVersion) === undefined && isOnByDefault(lastState);
+}
+
+/** A file without an image was written for the default version of its time. */
+function featureGatesOf(cluster: Fields, isAnyVersion: boolean, result: Translation): ClusterSpec['featureGates'] {
+  const gates = Object.entries(cluster.switches('featureGates') ?? {}).filter(([gate, isOn]) => {
+    if (!isAnyVersion || !isOn || !isGraduated(gate)) return true;
+    result.warnings.push(`featureGates.${gate} is not needed: Kubernetes has removed the gate, and has the feature`);
+    return false;
+  });
+  return gates.length === 0 ? undefined : Object.fromEntries(gates);
+}
+
 const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length === 0 ? undefined : list);
 
 export function kindConfig(document: JsonValue | undefined, directory: string, options: KindOptions): ClusterConfig {
@@ -195,7 +229,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
     kubernetesVersion,
     controlPlanes: nodes.length - workers,
     workers,
-    featureGates: cluster.switches('featureGates'),
+    featureGates: featureGatesOf(cluster, kubernetesVersion === undefined && options.hasVersion !== true, result),
     disable: unlessEmpty([...new Set(result.disable)]),
     extraArgs: unlessEmpty(result.extraArgs),
     extraVolumes: unlessEmpty(result.extraVolumes),

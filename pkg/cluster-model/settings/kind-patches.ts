@@ -11,26 +11,31 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { OptionError } from '../../base/option-error.ts';
 import type { ComponentName, ComponentVolume } from '../config/component-settings.ts';
 import { parseRangeList } from '../config/address-ranges.ts';
+import { apiPort } from '../contracts/topology.ts';
 import { Fields } from './config-fields.ts';
 import { patchDocuments } from './kind-file.ts';
-import { reject, rejectOthers, unsupported, type KindNode, type Translation } from './kind-translation.ts';
+import { ignoreTuning, reject, unsupported, type KindNode, type Translation } from './kind-translation.ts';
 import { choiceOf } from './spec-values.ts';
 
-/** Says what to do with each field: merge it, translate it with a function, or look at the fields inside it. */
+/**
+ * Says what to do with each field that kubeadm has: merge it, translate it with a function, or look at the fields inside
+ * it.
+ */
 interface Rules {
   readonly [field: string]: 'merge' | ((parent: Fields, field: string) => void) | Rules;
 }
 
 const setByCoxswain = 'Coxswain determines this field';
+const unknownField = 'kubeadm has no such field; check its name and its indentation';
 
 /** Applies the rules, and returns the fields to merge. */
-function applyRules(patch: Fields, rules: Rules): JsonObject {
-  rejectOthers(patch, Object.keys(rules), setByCoxswain);
+function applyRules(patch: Fields, rules: Rules, result: Translation): JsonObject {
   const entries = patch.names.flatMap((field): (readonly [string, JsonValue])[] => {
     const rule = Object.hasOwn(rules, field) ? rules[field] : undefined;
+    if (rule === undefined) result.warnings.push(`${patch.pathOf(field)} is ignored, as in kind: ${unknownField}`);
     if (typeof rule === 'function') rule(patch, field);
     if (rule === 'merge') return [[field, patch.value(field) ?? null]];
-    const inner = typeof rule === 'object' ? applyRules(patch.mapping(field), rule) : {};
+    const inner = typeof rule === 'object' ? applyRules(patch.mapping(field), rule, result) : {};
     return Object.keys(inner).length === 0 ? [] : [[field, inner]];
   });
   return Object.fromEntries(entries);
@@ -74,6 +79,10 @@ const onlyAs =
   (...values: readonly JsonValue[]) =>
   (parent: Fields, field: string): void =>
     reject(parent, field, setByCoxswain, ...values);
+const tuning =
+  (result: Translation) =>
+  (parent: Fields, field: string): void =>
+    ignoreTuning(parent, field, result);
 const heading: Rules = { apiVersion: skip, kind: skip, metadata: skip };
 
 function clusterRules(result: Translation): Rules {
@@ -87,6 +96,12 @@ function clusterRules(result: Translation): Rules {
     extraVolumes: (parent, field) =>
       result.extraVolumes.push(...(parent.list(field, (item, source) => volumeOf(component, item, source)) ?? [])),
   });
+  const imageRepository = (parent: Fields, field: string): void =>
+    void result.warnings.push(`${parent.pathOf(field)} is not needed: the nodes have the images of the control plane`);
+  const image: Rules = {
+    imageRepository,
+    imageTag: (parent, field) => reject(parent, field, "the nodes run Coxswain's own build of this component"),
+  };
   const addOn = (name: string): Rules => ({
     disabled: (parent, field) => parent.boolean(field) === true && result.disable.push(name),
   });
@@ -97,15 +112,21 @@ function clusterRules(result: Translation): Rules {
       if (list !== undefined) result.ranges[name] = list;
     };
   return {
-    apiServer: { ...pod('kube-apiserver'), certSANs: 'merge' },
+    apiServer: { ...pod('kube-apiserver'), certSANs: 'merge', timeoutForControlPlane: tuning(result) },
     controllerManager: pod('kube-controller-manager'),
     scheduler: pod('kube-scheduler'),
-    etcd: { local: { ...args('etcd'), serverCertSANs: 'merge', peerCertSANs: 'merge' } },
+    etcd: {
+      local: { ...args('etcd'), ...image, serverCertSANs: 'merge', peerCertSANs: 'merge', dataDir: tuning(result) },
+      external: (parent, field) => reject(parent, field, 'the control-plane nodes run etcd'),
+    },
     networking: { dnsDomain: 'merge', podSubnet: range('podNetworkCidr'), serviceSubnet: range('serviceCidr') },
-    dns: addOn('coredns'),
+    dns: { ...addOn('coredns'), ...image },
     proxy: addOn('kube-proxy'),
-    imageRepository: (parent, field) =>
-      result.warnings.push(`${parent.pathOf(field)} is not needed: the nodes have the images of the control plane`),
+    imageRepository,
+    certificatesDir: onlyAs('/etc/kubernetes/pki'),
+    controlPlaneEndpoint: onlyAs(),
+    featureGates: (parent, field) =>
+      reject(parent, field, "these are kubeadm's own gates; those of Kubernetes go in the file's featureGates"),
     kubernetesVersion: (parent, field) => reject(parent, field, "the tag of the nodes' image selects the version"),
     clusterName: 'merge',
     encryptionAlgorithm: 'merge',
@@ -125,8 +146,24 @@ function nodeRules({ name: node }: KindNode, result: Translation): Rules {
       ...argsOfField(parent, field).map((arg) => ({ component: 'kubelet' as const, node, ...arg })),
     );
   const criSocket = onlyAs('unix:///run/containerd/containerd.sock', '/run/containerd/containerd.sock');
+  const localAPIEndpoint: Rules = { advertiseAddress: onlyAs(), bindPort: onlyAs(apiPort) };
   return {
-    nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge', criSocket },
+    nodeRegistration: {
+      kubeletExtraArgs,
+      taints: 'merge',
+      ignorePreflightErrors: 'merge',
+      criSocket,
+      name: onlyAs(),
+      imagePullPolicy: tuning(result),
+      imagePullSerial: tuning(result),
+    },
+    localAPIEndpoint,
+    controlPlane: { localAPIEndpoint, certificateKey: onlyAs() },
+    discovery: { timeout: tuning(result), bootstrapToken: onlyAs(), file: onlyAs(), tlsBootstrapToken: onlyAs() },
+    bootstrapTokens: onlyAs(),
+    certificateKey: onlyAs(),
+    caCertPath: onlyAs('/etc/kubernetes/pki/ca.crt'),
+    dryRun: onlyAs(false),
     skipPhases,
     timeouts: 'merge',
     patches: 'merge',
@@ -138,14 +175,17 @@ const nodeFields: Rules = {
   cgroupDriver: onlyAs('systemd', 'cgroupfs'),
   cgroupRoot: onlyAs('/kubelet'),
   containerRuntimeEndpoint: onlyAs('unix:///run/containerd/containerd.sock'),
-  resolvConf: onlyAs(),
+  resolvConf: onlyAs('/etc/resolv.conf'),
   staticPodPath: onlyAs('/etc/kubernetes/manifests'),
-  clientConnection: onlyAs(),
   clusterCIDR: onlyAs(),
 };
 
-function componentRules(patch: Fields): Rules {
-  return { ...Object.fromEntries(patch.names.map((name) => [name, 'merge'])), ...nodeFields };
+function componentRules(patch: Fields, result: Translation): Rules {
+  const clientConnection: Rules = {
+    kubeconfig: onlyAs('/var/lib/kube-proxy/kubeconfig.conf'),
+    ...Object.fromEntries(['qps', 'burst', 'contentType', 'acceptContentTypes'].map((name) => [name, tuning(result)])),
+  };
+  return { ...Object.fromEntries(patch.names.map((name) => [name, 'merge'])), ...nodeFields, clientConnection };
 }
 
 /** `nodes` are those that the patch is for. As in kind, the first control-plane node has the cluster's configuration. */
@@ -161,8 +201,8 @@ function applyPatch(patch: Fields, source: string, nodes: readonly KindNode[], r
       ? nodeRules(node, result)
       : kind === 'ClusterConfiguration'
         ? clusterRules(result)
-        : componentRules(patch);
-    const fields = applyRules(patch, { ...own, ...heading });
+        : componentRules(patch, result);
+    const fields = applyRules(patch, { ...own, ...heading }, result);
     if (Object.keys(fields).length > 0) result.kubeadmPatches.push({ kind, node: node.name, fields });
   }
 }

@@ -16,7 +16,7 @@ const isEmpty = (value: JsonValue): boolean => typeof value === 'object' && Obje
 
 /** Collects the settings that several parts of a kind file add to. */
 export class Translation {
-  /** The parts that have no effect in kind either, or whose result the cluster has anyway. */
+  /** The parts that have no effect in kind either, that only tune, or whose result the cluster has anyway. */
   readonly warnings: string[] = [];
   readonly extraArgs: ComponentArg[] = [];
   readonly extraVolumes: ComponentVolume[] = [];
@@ -41,6 +41,10 @@ export function reject(fields: Fields, name: string, reason: Advice, ...honored:
   const value = fields.value(name);
   if (value === undefined || honored.includes(value) || isEmpty(value)) return;
   throw unsupported(fields.pathOf(name), reason);
+}
+
+export function ignoreTuning(fields: Fields, name: string, result: Translation): void {
+  result.warnings.push(`${fields.pathOf(name)} is ignored: it changes only the speed, the use of the disk or a log`);
 }
 
 export function rejectOthers(fields: Fields, used: readonly string[], reason: Advice): void {

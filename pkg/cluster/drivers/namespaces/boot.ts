@@ -36,6 +36,7 @@ import {
   readCgroupLayout,
   readOnlyCgroupLayout,
   readOnlyPaths,
+  shareOptions,
   systemMounts,
   type CgroupLayout,
 } from './mount-table.ts';
@@ -264,7 +265,7 @@ async function writeBootFiles(
     spec_edits: atimeSpecEdits(),
     share_sources: shared.map(({ hostPath }) => hostPath),
     share_targets: shared.map(({ nodePath }) => nodePath),
-    share_options: shared.map(({ readOnly }) => (readOnly ? 'rbind,ro=recursive' : 'rbind')),
+    share_options: shared.map(shareOptions),
   };
   const lines = Object.entries(arrays).map(([key, values]) => `${key}=(${values.map(shellQuote).join(' ')})\n`);
   await writeStateFile(bootFiles.fstab.pathIn(directory), encodeFstab(nodeMounts(disk)));

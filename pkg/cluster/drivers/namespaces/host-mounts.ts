@@ -25,7 +25,7 @@ function hiddenPathFix(target: string, hidden: string): string {
 
 /** Resolves symbolic links, and orders the mounts so that none hides another. Throws for one that cannot work. */
 export function checkedMounts(mounts: readonly HostMount[], bin: string): readonly HostMount[] {
-  const checked = mounts.map(({ hostPath, nodePath, readOnly, node }): HostMount => {
+  const checked = mounts.map(({ hostPath, nodePath, readOnly, node, followsHost }): HostMount => {
     if (!existsSync(hostPath))
       throw new ClusterError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
     const target = path.resolve('/', nodePath);
@@ -39,7 +39,8 @@ export function checkedMounts(mounts: readonly HostMount[], bin: string): readon
         `cannot mount ${hostPath} at ${target}: it would hide ${hidden}, which nodes need`,
         hiddenPathFix(target, hidden),
       );
-    return { hostPath: realpathSync(hostPath), nodePath: target, readOnly, ...(node !== undefined && { node }) };
+    const options = { readOnly, ...(node !== undefined && { node }), ...(followsHost && { followsHost }) };
+    return { hostPath: realpathSync(hostPath), nodePath: target, ...options };
   });
   const repeated = checked.find(
     (mount, index) =>

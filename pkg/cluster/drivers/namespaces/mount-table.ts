@@ -113,17 +113,22 @@ export function nodeMounts(disk: NodeDisk): readonly Mount[] {
   const bind = (source: string, target: string): Mount => [source, target, 'none', 'bind'];
   const inNode: readonly Mount[] = [
     overlay(diskOverlays.root),
-    ['/dev', '/dev', 'none', 'rbind'],
+    ['/dev', '/dev', 'none', 'rbind,rprivate'],
     overlay(diskOverlays.etc),
     overlay(diskOverlays.cni),
     ...Object.entries(plainDirectories).map(([source, target]) => bind(`${diskMount}/${source}`, target)),
     ...systemMounts(name, cgroups),
   ];
   return [
-    [directory, diskMount, 'none', 'bind,X-mount.mkdir'],
+    [directory, diskMount, 'none', 'bind,private,X-mount.mkdir'],
     [`${rootfs}/.`, rootfsMount, 'none', 'bind,ro,X-mount.mkdir'],
     ...inNode.map(([source, target, type, options]): Mount => [source, `${newRoot}${target}`, type, options]),
   ];
+}
+
+/** A node starts with mounts that receive those of the host. */
+export function shareOptions({ readOnly, followsHost }: HostMount): string {
+  return ['rbind', ...(readOnly ? ['ro=recursive'] : []), ...(followsHost ? [] : ['rprivate'])].join();
 }
 
 /** The sandbox has its own /run and /usr, and sees the host's root at /.host. */
