@@ -47,6 +47,20 @@ stage_shares() {
   done
 }
 
+# All nodes get the volumes of the first one, as pkg/api/shared-directories.ts describes. That node may be running, and
+# can replace a directory with a link to the host's files, so each directory is checked after it has been entered.
+mount_shared_volumes() {
+  local home=$root/nodes/m-k8s/var-lib part parent=..
+  [ -d "$home" ] || mkdir -p "$home"
+  cd "$home"
+  for part in coxswain volumes; do
+    [ -d $part ] || mkdir $part 2> /dev/null || true
+    cd $part && [ $parent -ef "$home" ] || return 0
+    parent+=/..
+  done
+  mount --mkdir --no-canonicalize -o bind,private . $new_root/run/coxswain-volumes
+}
+
 switch_root() {
   cd $new_root
   pivot_root . .
@@ -165,6 +179,7 @@ END
 
 mount_disk
 stage_shares
+mount_shared_volumes
 switch_root
 mount_local_path
 mount_shares

@@ -7,6 +7,7 @@
 import { formatTime, parseTime } from './meta/time.ts';
 
 const copyPrefix = 'copy.coxswain.local/';
+const sharedSuffix = ':shared';
 
 /** The Node annotation that requests this directory from the kubelet. */
 export const copyAnnotation = (target: string): string => `${copyPrefix}${target}`;
@@ -20,10 +21,13 @@ export type CopyState =
 export interface DirectoryCopy {
   /** The name of the directory that is copied. */
   readonly source: string;
+  /** Set if the copy goes to the volumes that the nodes share. The annotation then has `SOURCE:shared`. */
+  readonly isShared?: true | undefined;
   readonly state: CopyState;
 }
 
-export function copyText({ source, state }: DirectoryCopy): string {
+export function copyText({ source: directory, isShared, state }: DirectoryCopy): string {
+  const source = isShared ? `${directory}${sharedSuffix}` : directory;
   switch (state.kind) {
     case 'requested':
       return `${source} requested`;
@@ -34,12 +38,19 @@ export function copyText({ source, state }: DirectoryCopy): string {
   }
 }
 
+function parseCopyState(text: string): CopyState {
+  const atMs = text.startsWith('done at ') ? parseTime(text.slice('done at '.length)) : undefined;
+  if (atMs !== undefined) return { kind: 'done', atMs };
+  return text.startsWith('failed: ')
+    ? { kind: 'failed', message: text.slice('failed: '.length) }
+    : { kind: 'requested' };
+}
+
 function parseCopy(text: string): DirectoryCopy {
   const [, source = '', rest = ''] = /^(\S*) ?([^]*)$/.exec(text) ?? [];
-  const atMs = rest.startsWith('done at ') ? parseTime(rest.slice('done at '.length)) : undefined;
-  if (atMs !== undefined) return { source, state: { kind: 'done', atMs } };
-  if (rest.startsWith('failed: ')) return { source, state: { kind: 'failed', message: rest.slice('failed: '.length) } };
-  return { source, state: { kind: 'requested' } };
+  const state = parseCopyState(rest);
+  if (!source.endsWith(sharedSuffix)) return { source, state };
+  return { source: source.slice(0, -sharedSuffix.length), isShared: true, state };
 }
 
 /** Returns the copies that a node makes or has made, by the name of the new directory. */

@@ -1,4 +1,6 @@
 import { directoryVolumeName, provisionedBy } from '../../api/claim-directories.ts';
+import { directoryVolume, unsupportedClaimReason } from '../../api/directory-volume.ts';
+import { findHome, sharedAccessMode } from '../../api/shared-directories.ts';
 import { classOf, selectedNodeAnnotation } from '../../api/volumes.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
@@ -7,7 +9,7 @@ import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import { EventRecorder } from '../../client/event-recorder.ts';
 import { Informer } from '../../client/informer.ts';
-import { keyOf, type Persisted } from '../../client/resource.ts';
+import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import {
   configMaps,
   deployments,
@@ -19,9 +21,9 @@ import {
 import type { Deployment } from '../../generated/types/apps-v1.ts';
 import type { ConfigMap, PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
-import { locationsOf, parseConfig, type LocalPathConfig } from './config.ts';
+import { isShared, locationsOf, parseConfig, type LocalPathConfig } from './config.ts';
 import { configName, helperPod, runHelper, type HelperOptions, type HelperTask } from './directory-pod.ts';
-import { nodeAnnotation, planVolume, provisionerName, type FillTemplate } from './plan-volume.ts';
+import { nodeAnnotation, planVolume, provisionerName, type FillTemplate, type VolumeRequest } from './plan-volume.ts';
 
 export interface ProvisionerDependencies extends ClientDependencies {
   readonly client: ApiClient;
@@ -122,8 +124,26 @@ export class LocalPathProvisioner implements Runnable {
     logger.info({ volume: task.volume.metadata.name, node: task.nodeName }, `${task.action}d a volume's directory`);
   }
 
+  /** Rancher's provisioner rejects these claims. The built-in provisioner's controller deletes their volumes. */
+  async #sharedVolume(
+    { claim, storageClass, node, locations }: VolumeRequest,
+    signal: AbortSignal,
+  ): Promise<NewObject<PersistentVolume> | undefined> {
+    if (node === undefined || sharedAccessMode(claim) === undefined || isShared(locations)) return undefined;
+    if (unsupportedClaimReason(claim, storageClass) !== undefined) return undefined;
+    const home = findHome(node, (await this.#deps.client.list(nodes, {}, { signal })).items);
+    return home && directoryVolume(claim, storageClass, home, { isShared: true });
+  }
+
+  async #makeVolume(request: VolumeRequest, signal: AbortSignal): Promise<NewObject<PersistentVolume>> {
+    const { volume, owner } = planVolume(request, this.#deps.fillTemplate);
+    const nodeName = request.node?.metadata.name ?? '';
+    await this.#runHelper({ action: 'create', volume, nodeName, variables: owner }, signal);
+    return volume;
+  }
+
   async #syncClaim(claim: Persisted<PersistentVolumeClaim>, signal: AbortSignal): Promise<void> {
-    const { client, fillTemplate } = this.#deps;
+    const { client } = this.#deps;
     const { annotations = {}, deletionTimestamp } = claim.metadata;
     const storageClass = this.#classes.get(classOf(claim));
     const nodeName = annotations[selectedNodeAnnotation] ?? '';
@@ -140,8 +160,8 @@ export class LocalPathProvisioner implements Runnable {
     try {
       const node = nodeName === '' ? undefined : await client.get(nodes, { name: nodeName }, { signal });
       const locations = locationsOf(this.#validConfig(), classOf(claim));
-      const { volume, owner } = planVolume({ claim, storageClass, node, locations }, fillTemplate);
-      await this.#runHelper({ action: 'create', volume, nodeName, variables: owner }, signal);
+      const request = { claim, storageClass, node, locations };
+      const volume = (await this.#sharedVolume(request, signal)) ?? (await this.#makeVolume(request, signal));
       await client.create(persistentVolumes, volume, { signal });
       report('ProvisioningSucceeded', `Successfully provisioned volume ${name}`);
     } catch (err) {

@@ -26,7 +26,7 @@ import {
   volumeSnapshotContents,
 } from './types.ts';
 import { DirectoryRequests, workOn } from '../volume/directory-requests.ts';
-import { volumeHostname } from '../volume/directory-volume.ts';
+import { volumeHostname } from '../../api/directory-volume.ts';
 import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
 const isOurs = ({ spec }: VolumeSnapshotContent): boolean => spec.driver === directoryProvisioner;

@@ -1,4 +1,6 @@
 import { directoryProvisioner, removalAnnotation } from '../../api/claim-directories.ts';
+import { copyAnnotation } from '../../api/directory-copies.ts';
+import { homeAnnotation, sharingAnnotation } from '../../api/shared-directories.ts';
 import { bindCompleted, selectedNodeAnnotation } from '../../api/volumes.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -85,6 +87,73 @@ test('a claim gets a directory on the node of its first pod, is expanded, and is
   });
 });
 
+describe.each(['ReadWriteMany', 'ReadOnlyMany'])('a %s claim', (mode) => {
+  const annotate = (rig: ControllerRig, node: string, annotations: Readonly<Record<string, string>>): unknown =>
+    rig.server.change(nodes, node, ({ metadata, ...others }) => ({
+      ...others,
+      metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotations } },
+    }));
+  const annotationOf = (rig: ControllerRig, node: string, key: string): string | undefined =>
+    rig.server.get(nodes, node)?.metadata.annotations?.[key];
+  const seedHome = (rig: ControllerRig): unknown =>
+    rig.server.seed(nodes, {
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: 'm', labels: { 'kubernetes.io/hostname': 'm' }, annotations: { [sharingAnnotation]: 'home' } },
+      spec: {},
+      status: {},
+    } as unknown as Node);
+
+  test('is bound on the only node', async () => {
+    await withRig(controllers, async (rig) => {
+      seed(rig, { accessModes: [mode] });
+      await rig.until('bound', () => isBound(rig));
+      expect(rig.server.get(persistentVolumes, name)?.metadata.annotations).not.toHaveProperty([homeAnnotation]);
+    });
+  });
+
+  test('waits until the nodes share a disk, is open to all of them, and is removed by its home', async () => {
+    await withRig(controllers, async (rig) => {
+      seedHome(rig);
+      seed(rig, { accessModes: [mode] });
+      await rig.until('the event', () => rig.events().some((event) => event.includes('these share none')));
+      annotate(rig, 'w1', { [sharingAnnotation]: 'guest' });
+      await rig.until('bound', () => isBound(rig));
+      expect(rig.server.get(persistentVolumes, name)?.spec.nodeAffinity?.required?.nodeSelectorTerms).toEqual([
+        { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] },
+      ]);
+      rig.server.remove(persistentVolumeClaims, 'ns/data');
+      await rig.until('the home is asked', () => annotationOf(rig, 'm', removalAnnotation(name)) === 'requested');
+    });
+  });
+
+  test("gets a shared copy of a worker's volume", async () => {
+    await withRig(controllers, async (rig) => {
+      seedHome(rig);
+      seed(rig);
+      annotate(rig, 'w1', { [sharingAnnotation]: 'guest' });
+      await rig.until('bound', () => isBound(rig));
+      rig.server.seed(persistentVolumeClaims, {
+        apiVersion: 'v1',
+        kind: 'PersistentVolumeClaim',
+        metadata: { name: 'copy', namespace: 'ns', uid: '2' },
+        spec: {
+          accessModes: [mode],
+          storageClassName: 'standard',
+          resources: { requests: { storage: '1Gi' } },
+          dataSource: { kind: 'PersistentVolumeClaim', name: 'data' },
+        },
+        status: { phase: 'Pending' },
+      } as unknown as PersistentVolumeClaim);
+      const request = copyAnnotation('pvc-2');
+      await rig.until('the request', () => annotationOf(rig, 'w1', request) === `${name}:shared requested`);
+      annotate(rig, 'w1', { [request]: `${name}:shared done at 2026-01-02T03:04:05Z` });
+      await rig.until('the volume', () => rig.server.get(persistentVolumes, 'pvc-2') !== undefined);
+      expect(rig.server.get(persistentVolumes, 'pvc-2')?.metadata.annotations?.[homeAnnotation]).toBe('m');
+    });
+  });
+});
+
 test('the volume of a deleted node is deleted without a request to the kubelet', async () => {
   await withRig(controllers, async (rig) => {
     seed(rig);
@@ -117,7 +186,6 @@ test('a claim whose selected node is gone is rescheduled', async () => {
 });
 
 test.each([
-  [{ accessModes: ['ReadWriteMany'] }, {}, 'access mode ReadWriteMany is not supported'],
   [{ volumeMode: 'Block' }, {}, 'volumeMode Block is not supported'],
   [{}, { parameters: { path: '/x' } }, 'unknown parameter "path"'],
   [{}, { volumeBindingMode: 'Immediate' }, 'requires volumeBindingMode: WaitForFirstConsumer'],

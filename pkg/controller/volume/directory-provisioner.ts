@@ -6,6 +6,7 @@ import {
   isDirectoryVolumeName,
 } from '../../api/claim-directories.ts';
 import { compareQuantities } from '../../api/quantity.ts';
+import { findHome, sharedAccessMode, sharingRole, unsharedReason } from '../../api/shared-directories.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { bindCompleted, classOf, selectedNodeAnnotation } from '../../api/volumes.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
@@ -19,7 +20,7 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { kindsLoop } from '../kinds-loop.ts';
 import { DirectoryRequests, workOn } from './directory-requests.ts';
 import { cloneOf, dataSourceOf, type DirectorySource, DirectorySources } from './directory-sources.ts';
-import { unsupportedClaimReason, directoryVolume, volumeHostname } from './directory-volume.ts';
+import { unsupportedClaimReason, directoryVolume, volumeHostname } from '../../api/directory-volume.ts';
 
 /**
  * Creates, expands and deletes volumes for the provisioner `coxswain.local/folder`. It asks the kubelet to remove a
@@ -28,7 +29,7 @@ import { unsupportedClaimReason, directoryVolume, volumeHostname } from './direc
  *   remove.coxswain.local/VOLUME: requested ──kubelet──> done ──> the volume is deleted, then the annotation
  *
  * A claim restored from a snapshot or another claim gets its volume on the node of that data once the copy is complete.
- * The scheduler follows the volume.
+ * The scheduler follows the volume. api/shared-directories.ts describes the volumes that several nodes can mount.
  */
 class DirectoryProvisioner {
   readonly #context: ControllerContext;
@@ -115,8 +116,26 @@ class DirectoryProvisioner {
       this.#reject(claim, `node "${hostname}", which has the data, not found`);
       return;
     }
+    const place = this.#place(claim, node);
+    if (place === undefined) return;
     await this.#sources.protect(claim, signal);
-    await this.#requests.copy(node, directory, name, signal);
+    await this.#requests.copy(node, directory, name, signal, place.isShared || undefined);
+  }
+
+  /** Returns where the volume goes, given the node of its first pod or its source. Otherwise it rejects the claim. */
+  #place(claim: PersistentVolumeClaim, node: Node): { readonly node: Node; readonly isShared: boolean } | undefined {
+    const mode = sharedAccessMode(claim);
+    if (mode === undefined) {
+      // The copy of a shared volume is on the control plane, where the claim's pod may not run.
+      const isTainted = node.spec.taints?.some(({ effect }) => effect === 'NoSchedule') === true;
+      return { node, isShared: dataSourceOf(claim) !== undefined && sharingRole(node) === 'home' && isTainted };
+    }
+    const allNodes = this.#nodes.list();
+    const home = findHome(node, allNodes);
+    if (home !== undefined) return { node: home, isShared: true };
+    if (allNodes.length === 1) return { node, isShared: false };
+    this.#reject(claim, unsharedReason(mode));
+    return undefined;
   }
 
   async #create(
@@ -125,8 +144,10 @@ class DirectoryProvisioner {
     node: Node,
     signal: AbortSignal,
   ): Promise<void> {
+    const place = this.#place(claim, node);
+    if (place === undefined) return;
     await this.#context.client
-      .create(persistentVolumes, directoryVolume(claim, storageClass, node), { signal })
+      .create(persistentVolumes, directoryVolume(claim, storageClass, place.node, place), { signal })
       .catch(ignoreCodes('alreadyExists'));
     this.#events.record(claim, {
       type: 'Normal',
@@ -248,7 +269,10 @@ class DirectoryProvisioner {
       add('volume', directory);
       for (const claim of this.#claims.list()) if (directoryVolumeName(claim) === directory) add('claim', keyOf(claim));
     });
-    this.#nodes.onChange(({ kind }) => {
+    this.#nodes.onChange(({ kind, object, previous }) => {
+      if (sharingRole(object) !== (previous && sharingRole(previous))) {
+        for (const claim of this.#claims.list().filter(sharedAccessMode)) add('claim', keyOf(claim));
+      }
       // Requeue volumes that wait for the removal of a directory on the deleted node.
       if (kind === 'deleted')
         for (const volume of this.#volumes.list()) if (isDirectoryVolume(volume)) add('volume', volume.metadata.name);

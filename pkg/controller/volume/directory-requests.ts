@@ -4,7 +4,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import type { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { hostnameLabel } from './directory-volume.ts';
+import { hostnameLabel } from '../../api/directory-volume.ts';
 
 /** The pending or finished requests for one directory on a node. */
 export interface DirectoryWork {
@@ -33,10 +33,10 @@ export class DirectoryRequests {
     });
   }
 
-  async copy(node: Node, source: string, target: string, signal: AbortSignal): Promise<void> {
+  async copy(node: Node, source: string, target: string, signal: AbortSignal, isShared?: true): Promise<void> {
     await this.#annotate(
       node,
-      { [copyAnnotation(target)]: copyText({ source, state: { kind: 'requested' } }) },
+      { [copyAnnotation(target)]: copyText({ source, isShared, state: { kind: 'requested' } }) },
       signal,
     );
   }

@@ -10,7 +10,7 @@ import type {
   TypedLocalObjectReference,
 } from '../../generated/types/core-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
-import { volumeHostname } from './directory-volume.ts';
+import { volumeHostname } from '../../api/directory-volume.ts';
 
 /** Protects a PVC while it is being cloned. The CSI external-provisioner uses the same finalizer. */
 export const cloneFinalizer = 'provisioner.storage.kubernetes.io/cloning-protection';

@@ -38,7 +38,8 @@ async function localStorageUpgrade(session: ClusterSession, node: ControlPlaneNo
   if (!hasKindAddOns(node)) return (await hasRole(session, 'coxswain:local-storage')) ? localStorageRbac : [];
   // Rancher's provisioner has the same names.
   const [running] = (await session.find(deployments, localPathKey))?.spec.template.spec?.containers ?? [];
-  return running?.command?.[0] === 'coxswain' ? localPathObjects(node).filter((object) => !isClass(object)) : [];
+  if (running?.command?.[0] !== 'coxswain') return [];
+  return [...localStorageRbac, ...localPathObjects(node).filter((object) => !isClass(object))];
 }
 
 const snapshotSupport = [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions];
@@ -73,7 +74,7 @@ export const addOns: readonly AddOn[] = [
   {
     name: 'local-storage',
     description: 'Install the default StorageClass; skip it to use another provisioner',
-    objects: (node) => (hasKindAddOns(node) ? localPathObjects(node) : [...localStorageRbac, standardClass]),
+    objects: (node) => [...localStorageRbac, ...(hasKindAddOns(node) ? localPathObjects(node) : [standardClass])],
     upgrade: localStorageUpgrade,
   },
   {

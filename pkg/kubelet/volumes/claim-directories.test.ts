@@ -3,6 +3,7 @@ import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:
 import path from 'node:path';
 import { removalAnnotation } from '../../api/claim-directories.ts';
 import { copiesOf, copyAnnotation, type DirectoryCopy } from '../../api/directory-copies.ts';
+import { sharingAnnotation } from '../../api/shared-directories.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { VirtualClock } from '../../base/clock.ts';
@@ -14,10 +15,12 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { ClaimDirectories } from './claim-directories.ts';
 
 let root: string;
+let sharedRoot: string;
 let mounts: readonly string[];
 beforeEach(() => {
   mounts = [];
   root = temporaryDirectory('folders-');
+  sharedRoot = path.join(root, 'shared');
 });
 
 /**
@@ -36,7 +39,7 @@ async function answersTo(
     spec: {},
     status: {},
   } as unknown as Node);
-  const directories = new ClaimDirectories(silentLogger, root, async () => Promise.resolve([...mounts]));
+  const directories = new ClaimDirectories(silentLogger, root, async () => Promise.resolve([...mounts]), sharedRoot);
   const client = new MemoryTransport(server).client(deps);
   if (first !== undefined) directories.observe(client, { ...node, metadata: { ...node.metadata, annotations: first } });
   directories.observe(client, node);
@@ -64,6 +67,17 @@ test('removes the directory of a deleted claim and nothing else', async () => {
   await mkdir(path.join(root, 'pvc-2'));
   expect(await request('pvc-1', 'pvc-3')).toEqual(['done', 'done']);
   expect([existsSync(path.join(root, 'pvc-1')), existsSync(path.join(root, 'pvc-2'))]).toEqual([false, true]);
+});
+
+test('a node that has the shared volumes says so, copies into them, and removes such a copy', async () => {
+  await mkdir(sharedRoot);
+  await mkdir(path.join(root, 'pvc-1'));
+  await writeFile(path.join(root, 'pvc-1/file'), 'x');
+  const annotations = await answersTo({ [copyAnnotation('pvc-2')]: 'pvc-1:shared requested' });
+  expect(annotations[sharingAnnotation]).toBe('guest');
+  expect(await readFile(path.join(sharedRoot, 'pvc-2/file'), 'utf8')).toBe('x');
+  expect(await request('pvc-2')).toEqual(['done']);
+  expect(await readdir(sharedRoot)).toEqual([]);
 });
 
 test('rejects a name that escapes the claims directory', async () => {

@@ -12,9 +12,11 @@ import {
   copiesOf,
   copyAnnotation,
   type CopyState,
+  type DirectoryCopy,
   copyText,
   isSnapshotDirectoryName,
 } from '../../api/directory-copies.ts';
+import { sharedDirectoriesRoot, sharingAnnotation, sharingRole } from '../../api/shared-directories.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import type { Logger } from '../../base/log.ts';
@@ -24,6 +26,7 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { copyDirectory, makeClaimDirectory, partOf } from './copy-directory.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 import { mountPointsBelow } from './mounts.ts';
+import { readSharingRole } from './shared-claims.ts';
 
 interface RunningCopy {
   readonly stop: AbortController;
@@ -39,11 +42,18 @@ const isDirectoryName = (name: string): boolean => isDirectoryVolumeName(name) |
 export class ClaimDirectories {
   readonly #logger: Logger;
   readonly #root: string;
+  readonly #sharedRoot: string;
   readonly #removing = new Map<string, Promise<void>>();
   readonly #copying = new Map<string, RunningCopy>();
   readonly #turns = new KeyedMutex();
   readonly #mountsBelow: (directory: string) => Promise<readonly string[]>;
-  constructor(logger: Logger, root = claimDirectoriesRoot, mountsBelow = async (at: string) => mountPointsBelow(at)) {
+  constructor(
+    logger: Logger,
+    root = claimDirectoriesRoot,
+    mountsBelow = async (at: string) => mountPointsBelow(at),
+    sharedRoot = sharedDirectoriesRoot,
+  ) {
+    this.#sharedRoot = sharedRoot;
     this.#mountsBelow = mountsBelow;
     this.#logger = logger;
     this.#root = root;
@@ -51,7 +61,7 @@ export class ClaimDirectories {
 
   observe(client: ApiClient, node: Node): void {
     const removals = removalsOf(node.metadata.annotations);
-    const respond = async (annotation: string, text: string): Promise<void> => {
+    const respond = async (annotation: string, text: string | null): Promise<void> => {
       const body = { metadata: { annotations: { [annotation]: text } } };
       await client.patch(nodes, { name: node.metadata.name ?? '' }, { type: 'merge', body }).catch((err: unknown) => {
         this.#logger.debug(
@@ -60,16 +70,18 @@ export class ClaimDirectories {
         );
       });
     };
+    const role = readSharingRole(this.#root, this.#sharedRoot);
+    if (role !== sharingRole(node)) void respond(sharingAnnotation, role ?? null);
     for (const [name, state] of removals)
       if (state.kind !== 'done' && !this.#removing.has(name))
         this.#removing.set(
           name,
           this.#remove(name, (text) => respond(removalAnnotation(name), text)),
         );
-    for (const [name, { source, state }] of copiesOf(node.metadata.annotations)) {
-      if (state.kind === 'done' || removals.has(name) || this.#copying.has(name)) continue;
+    for (const [name, copy] of copiesOf(node.metadata.annotations)) {
+      if (copy.state.kind === 'done' || removals.has(name) || this.#copying.has(name)) continue;
       const stop = new AbortController();
-      const done = this.#copy(source, name, stop.signal, (text) => respond(copyAnnotation(name), text));
+      const done = this.#copy(copy, name, stop.signal, (text) => respond(copyAnnotation(name), text));
       this.#copying.set(name, { stop, done });
     }
   }
@@ -95,7 +107,11 @@ export class ClaimDirectories {
       // A privileged pod with bidirectional propagation can leave a mount here. Its files are not the claim's.
       const [mount] = await this.#mountsBelow(directory);
       if (mount !== undefined) return { kind: 'failed', message: `${mount} is a mount point; unmount it on the node` };
-      for (const each of [partOf(directory), directory]) await removeTree(each);
+      // A copy for a claim that was deleted before it was bound can be among the shared volumes.
+      for (const each of [directory, path.join(this.#sharedRoot, name)]) {
+        await removeTree(partOf(each));
+        await removeTree(each);
+      }
       return { kind: 'done' };
     } catch (err) {
       return { kind: 'failed', message: errorMessage(err) };
@@ -103,20 +119,21 @@ export class ClaimDirectories {
   }
 
   async #copy(
-    source: string,
+    copy: DirectoryCopy,
     name: string,
     signal: AbortSignal,
     respond: (text: string) => Promise<void>,
   ): Promise<void> {
-    const state = await this.#turns.take('copy', () => this.#tryCopy(source, name, signal));
-    if (!signal.aborted) await respond(copyText({ source, state }));
+    const state = await this.#turns.take('copy', () => this.#tryCopy(copy, name, signal));
+    if (!signal.aborted) await respond(copyText({ ...copy, state }));
     this.#copying.delete(name);
   }
 
-  async #tryCopy(source: string, name: string, signal: AbortSignal): Promise<CopyState> {
+  async #tryCopy({ source, isShared }: DirectoryCopy, name: string, signal: AbortSignal): Promise<CopyState> {
     const wrong = [source, name].find((each) => !isDirectoryName(each));
     if (wrong !== undefined) return { kind: 'failed', message: `"${wrong}" is not a valid claim directory name` };
-    const [from, to] = [path.join(this.#root, source), path.join(this.#root, name)];
+    const from = path.join(this.#root, source);
+    const to = path.join(isShared ? this.#sharedRoot : this.#root, name);
     try {
       const found = await stat(to).catch(ifMissing);
       if (found !== undefined) return { kind: 'done', atMs: found.ctimeMs };

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { isDirectoryVolume } from '../../api/claim-directories.ts';
 import type { Features } from '../../api/features/features.ts';
 import { matchesNodeSelector, type NamedNode } from '../../api/selectors/node-affinity.ts';
+import { homeAnnotation } from '../../api/shared-directories.ts';
 import { isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { untilAborted } from '../../base/signals.ts';
@@ -31,6 +32,7 @@ import type { Mounter } from './mounts.ts';
 import { type OwnershipReporter, ownVolume } from './ownership.ts';
 import { isSetUpForAny, markSetUp } from './ready-markers.ts';
 import type { SeLinuxLabels } from './selinux-labels.ts';
+import { provideSharedDirectory } from './shared-claims.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
 import { unmountBackoff } from './volume-backoff.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
@@ -131,10 +133,10 @@ export class ClaimVolumes {
     if (local !== undefined) {
       const found = await this.#local(pod, volume, local, use);
       if (!use.readOnly) this.#deps.seLinux?.relabel(podUid(pod), found);
-      const hasFileSystem = volumeMode === 'Filesystem' && (await stat(local.path)).isBlockDevice();
       // Directories of the built-in storage class are managed by their provisioner.
-      if (!use.readOnly && !isDirectoryVolume(volume))
-        await this.#deps.sizes.add(pod, { claim, path: found, ...(hasFileSystem ? { device: local.path } : {}) });
+      if (use.readOnly || isDirectoryVolume(volume)) return found;
+      const hasFileSystem = volumeMode === 'Filesystem' && (await stat(local.path)).isBlockDevice();
+      await this.#deps.sizes.add(pod, { claim, path: found, ...(hasFileSystem ? { device: local.path } : {}) });
       return found;
     }
     // As upstream, the `readOnly` of an NFS PersistentVolume has no effect.
@@ -178,6 +180,12 @@ export class ClaimVolumes {
     return claim;
   }
 
+  async #provideDirectory({ metadata }: PersistentVolume, local: LocalVolumeSource): Promise<string> {
+    if (metadata.annotations?.[homeAnnotation] !== undefined) return provideSharedDirectory(metadata.name ?? '');
+    await this.#turns.take(local.path, async () => makeClaimDirectory(local.path));
+    return local.path;
+  }
+
   async #local(
     pod: Pod,
     volume: PersistentVolume,
@@ -185,10 +193,9 @@ export class ClaimVolumes {
     { readOnly, isSetUp }: ClaimUse,
   ): Promise<string> {
     const { mounter, rootDir } = this.#deps;
-    const { path: source } = local;
     const name = volume.metadata.name ?? '';
     const options = withReadOnly(mountOptionsOf(volume), readOnly);
-    if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimDirectory(source));
+    const source = isDirectoryVolume(volume) ? await this.#provideDirectory(volume, local) : local.path;
     const found = await stat(source).catch((err: unknown) => {
       if (!isNotFound(err)) throw err;
       throw new MountStepError('MountVolume.NewMounter initialization', name, `path "${source}" does not exist`);

@@ -246,7 +246,6 @@ export const deferredModules: readonly string[] = [
   'pkg/controller/storageversionmigrator/rewrite-objects.ts',
   'pkg/controller/tainteviction/eviction-time.ts',
   'pkg/controller/volume/attachments.ts',
-  'pkg/controller/volume/directory-volume.ts',
   'pkg/controller/volume/unused-condition.ts',
   'pkg/cri/client/cri-error.ts',
   'pkg/embedded/convert-snapshot.ts',

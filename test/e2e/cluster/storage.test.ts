@@ -129,7 +129,7 @@ spec: {storageClassName: "", volumeName: recycled, accessModes: [ReadWriteOnce],
     await apply(`apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: shared}
-spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
+spec: {accessModes: [ReadWriteOnce], selector: {}, resources: {requests: {storage: 1Gi}}}
 ---
 apiVersion: v1
 kind: Pod
@@ -141,7 +141,7 @@ spec:
     await eventually(
       'the reason',
       () => kubectl('get', 'events', '--field-selector', 'involvedObject.kind=PersistentVolumeClaim'),
-      (text) => text.includes('access mode ReadWriteMany is not supported'),
+      (text) => text.includes('claim.spec.selector is not supported'),
     );
     await kubectl('delete', 'pod', 'shared', '--grace-period=1');
   });

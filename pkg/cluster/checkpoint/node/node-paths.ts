@@ -49,7 +49,7 @@ const pathsByRole: Readonly<Partial<Record<PathRole, readonly string[]>>> = {
     ...below('/var/log', 'pods containers journal'),
     ...below(kubeletRoot, 'pods pki image_manager device-plugins plugins/kubernetes.io'),
     ...below('/run', 'containerd crun runc docker cri-docker netns cni-ipam nri mount lock xtables.lock'),
-    ...below('/run', 'services systemd shutdown-inhibitors coxswain-checkpoints coxswain-images'),
+    ...below('/run', 'services systemd shutdown-inhibitors coxswain-checkpoints coxswain-images coxswain-volumes'),
   ],
 };
 

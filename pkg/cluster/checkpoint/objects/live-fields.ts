@@ -1,4 +1,5 @@
 /** Some fields describe running processes, and not what a test has done. A rollback keeps those up to date. */
+import { sharingAnnotation, sharingRole } from '../../../api/shared-directories.ts';
 import { ipFamily } from '../../../base/ip-address.ts';
 import type {
   EndpointAddress,
@@ -54,9 +55,12 @@ export function restoredNode(saved: Node, live: Node): Node {
     ...(saved.metadata.managedFields ?? []).filter(({ subresource }) => subresource !== 'status'),
     ...(live.metadata.managedFields ?? []).filter(({ subresource }) => subresource === 'status'),
   ];
+  // The kubelet would set it again in each pass of a rollback.
+  const role = sharingRole(live);
+  const sharing = role !== undefined && { annotations: { ...saved.metadata.annotations, [sharingAnnotation]: role } };
   return {
     ...saved,
-    metadata: { ...saved.metadata, managedFields },
+    metadata: { ...saved.metadata, ...sharing, managedFields },
     spec: { ...saved.spec, taints: taints?.length === 0 ? undefined : taints },
     status: {
       ...live.status,

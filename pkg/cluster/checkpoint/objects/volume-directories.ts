@@ -1,6 +1,7 @@
 /** Lists the directories of the nodes that hold the user's data. */
 import { provisionedBy } from '../../../api/claim-directories.ts';
 import { isMirrorPod, isPodActive } from '../../../api/pod.ts';
+import { homeAnnotation } from '../../../api/shared-directories.ts';
 import type { Persisted } from '../../../client/resource.ts';
 import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../../../generated/types/core-v1.ts';
@@ -24,8 +25,10 @@ function provisioningTimeMs({ metadata, spec, status }: PersistentVolume, path: 
   return isProvisioned && status?.phase === 'Bound' ? Date.parse(String(metadata.creationTimestamp)) : undefined;
 }
 
-/** Returns undefined unless the volume's affinity lists its nodes by name. */
-function nodeNames({ spec }: PersistentVolume): readonly string[] | undefined {
+/** Returns undefined unless the volume has a home, or its affinity lists its nodes by name. */
+function nodeNames({ metadata, spec }: PersistentVolume): readonly string[] | undefined {
+  const home = metadata.annotations?.[homeAnnotation];
+  if (home !== undefined) return [home];
   const names = spec.nodeAffinity?.required?.nodeSelectorTerms.map(({ matchExpressions = [], matchFields = [] }) => {
     const requirements = [...matchExpressions, ...matchFields];
     return requirements.find(({ key, operator }) => operator === 'In' && nodeNameKeys.includes(key))?.values;
