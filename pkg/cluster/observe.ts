@@ -1,3 +1,4 @@
+import { isQuantity } from '../api/quantity.ts';
 import { isFreePort } from '../base/http/free-port.ts';
 import type { ClusterHost, ClusterStatus } from './drivers/backend.ts';
 import { isFastTimersEnvironment, isOfflineEnvironment } from '../cluster-model/config/cluster-settings.ts';
@@ -12,6 +13,11 @@ import { sandboxOf } from '../cluster-model/state/layout.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
 import { bundleRelease } from '../rootfs/bundle-files.ts';
 
+/** The saved nodes have their size in their kubelets' flags. New workers need it too. */
+function savedNodeSize({ nodeCpus, nodeMemory }: ClusterSpec = {}): ClusterSpec {
+  return { ...(isQuantity(nodeCpus) && { nodeCpus }), ...(isQuantity(nodeMemory) && { nodeMemory }) };
+}
+
 /** Returns the settings of the snapshot that a request restores, if it restores one. */
 async function observeSnapshot(
   root: string,
@@ -20,7 +26,8 @@ async function observeSnapshot(
   const manifest = action === 'reset' ? await openedManifest(root) : from && (await readManifest(from));
   if (!manifest) return {};
   const { nodes, quick, fastTimers, settings, kubernetesVersion } = manifest;
-  const ofProcess = quick === undefined ? { quick: false, fastTimers } : specOfQuickFlags(quick, from ?? root);
+  const ofKubeadm = { quick: false, fastTimers, ...savedNodeSize(settings) };
+  const ofProcess = quick === undefined ? ofKubeadm : specOfQuickFlags(quick, from ?? root);
   const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(nodes), ...ofProcess };
   return { saved: withStrictSettings(saved), savedSettings: settings && withStrictSettings(settings) };
 }

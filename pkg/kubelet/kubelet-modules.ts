@@ -128,9 +128,10 @@ interface Observed extends Ground {
   readonly agent: NodeAgent;
 }
 
-function quotaRules({ settings }: KubeletDeps): QuotaRules {
+function quotaRules({ settings, hostInfo }: KubeletDeps): QuotaRules {
   return {
     cpuQuota: settings.cpuCfsQuota,
+    cpuLimitMilliMax: hostInfo.hasOwnCpus === true && settings.cgroupsPerQos ? hostInfo.cpuMilli : undefined,
     hasExclusiveCpus: (pod, container) => settings.pinning.cpuPolicy === 'static' && exclusiveCount(pod, container) > 0,
   };
 }

@@ -45,6 +45,8 @@ export interface ComponentSettings {
   readonly kubernetesVersion?: KubernetesVersion | undefined;
   readonly fastTimers?: boolean | undefined;
   readonly substituteRoot?: boolean | undefined;
+  readonly nodeCpus?: string | undefined;
+  readonly nodeMemory?: string | undefined;
   readonly featureGates?: Readonly<Record<string, boolean>> | undefined;
   readonly extraArgs?: readonly ComponentArg[] | undefined;
   readonly extraVolumes?: readonly ComponentVolume[] | undefined;
@@ -83,6 +85,11 @@ export function substitutesRoot(settings: ComponentSettings): boolean {
   return value === undefined ? settings.substituteRoot === true : value !== 'false';
 }
 
+function nodeSizeArgs({ nodeCpus, nodeMemory }: ComponentSettings): readonly ComponentArg[] {
+  const values = Object.entries({ 'machine-cpus': nodeCpus, 'machine-memory': nodeMemory });
+  return values.flatMap(([name, value]) => (value === undefined ? [] : { component: 'kubelet', name, value }));
+}
+
 /** All extra flags of a component, including its feature gates. */
 export function argsOf(
   settings: ComponentSettings,
@@ -93,6 +100,7 @@ export function argsOf(
   const extraArgs = [
     ...(fastTimers ? fastTimersArgs : []),
     ...(substituteRoot ? [substituteRootArg] : []),
+    ...nodeSizeArgs(settings),
     ...(settings.extraArgs ?? []),
   ];
   const gates = Object.entries(featureGates);

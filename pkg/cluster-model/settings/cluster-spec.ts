@@ -18,7 +18,7 @@ export type ClusterSpec = {
 };
 
 /** The settings for which no value is a choice too. */
-const optionalNames = ['registryPort', 'kindName', 'build'] as const;
+const optionalNames = ['nodeCpus', 'nodeMemory', 'registryPort', 'kindName', 'build'] as const;
 type OptionalName = (typeof optionalNames)[number];
 
 /** The settings that a cluster's record has, and that a back end gets. Only resolve.ts makes one. */

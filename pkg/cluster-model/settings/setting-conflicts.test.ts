@@ -17,6 +17,8 @@ test.each([
     'the node network 192.168.1.0/24 overlaps the pod range 192.168.0.0/16; create',
   ],
   [pods('192.168.1.77/24', `${fixedNetwork}, quick: true`), 'overlaps the pod range'],
+  ['nodeCpus: 0.5', 'must be 1 to 4096 for this kind of cluster, not 0.5'],
+  ['{nodeMemory: 4096, quick: true}', 'must be 1Gi to 1Pi for this kind of cluster, not 4096'],
   [pods('10.100.0.0/16'), 'overlaps the Service range 10.96.0.0/12'],
   [pods('10.64.0.0/10', 'driver: docker'), 'overlaps the Service range'],
   ['nodeNetwork: 127.0.1.0/24', 'loopback'],

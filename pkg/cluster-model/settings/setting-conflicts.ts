@@ -1,5 +1,6 @@
 /** Checks the settings of a cluster against each other. It does not look at the host. */
 import { isDeepStrictEqual } from 'node:util';
+import { compareQuantities } from '../../api/quantity.ts';
 import { advice, type Advice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
@@ -123,6 +124,19 @@ function volumeConflict({ extraVolumes = [], quick }: ClusterSpec): Advice | und
   return undefined;
 }
 
+/** The least that the control plane and the add-ons need, and the most that the kernel can limit. */
+function nodeSizeConflict({ nodeCpus, nodeMemory, quick }: ClusterSpec): Advice | undefined {
+  const ranges = [
+    { flag: 'node-cpus', size: nodeCpus, least: quick === true ? '250m' : '1', most: '4096' },
+    { flag: 'node-memory', size: nodeMemory, least: quick === true ? '1Gi' : '2Gi', most: '1Pi' },
+  ];
+  for (const { flag, size, least, most } of ranges) {
+    if (size === undefined || (compareQuantities(size, least) >= 0 && compareQuantities(size, most) <= 0)) continue;
+    return advice`${setting(flag)}: must be ${least} to ${most} for this kind of cluster, not ${size}`;
+  }
+  return undefined;
+}
+
 /** Returns the cause and a fix. */
 type Rule = (spec: ClusterSpec) => Advice | undefined;
 
@@ -140,6 +154,7 @@ const rules: readonly (readonly [Rule, ...(keyof ClusterSpec | 'nodes')[]])[] = 
   [portNodeConflict, 'ports', 'workers'],
   [mountConflict, 'mounts'],
   [volumeConflict],
+  [nodeSizeConflict],
 ];
 
 /**

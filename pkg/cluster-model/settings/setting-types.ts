@@ -1,5 +1,6 @@
 /** The types that only one setting has. */
 import { parseCidr } from '../../api/addresses.ts';
+import { isQuantity } from '../../api/quantity.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
@@ -30,6 +31,16 @@ export const etcdMemberCount: SettingType<number> = {
     if (count !== 1 && count !== 3) throw new OptionError(`must be 1 or 3, not ${count}`);
   },
 };
+
+export function quantity(placeholder: string, example: string): SettingType<string, string | number> {
+  return {
+    ...scalar({ value: placeholder }, `A quantity, such as ${example}`, (text) => text),
+    fromField: (fields, name) => fields.scalar(name),
+    check: (text) => {
+      if (!isQuantity(text)) throw new OptionError(`"${text}" is not a quantity such as ${example}`);
+    },
+  };
+}
 
 export const serviceRange: SettingType<string> = {
   ...scalar({ value: 'CIDR[,CIDR]' }, 'An IPv4 CIDR, optionally followed by a comma and an IPv6 CIDR', parseRangeList),

@@ -80,6 +80,20 @@ export const settings = {
     default: false,
     description: 'Without subordinate IDs, run every container as root, whatever user it asks for.',
   }),
+  nodeCpus: setting({
+    ...ofCluster,
+    flag: 'node-cpus',
+    type: types.quantity('CPUS', '2 or 500m'),
+    default: { computed: "the host's" },
+    description: 'Give each node this many CPUs, such as 2 or 500m.',
+  }),
+  nodeMemory: setting({
+    ...ofCluster,
+    flag: 'node-memory',
+    type: types.quantity('SIZE', '4Gi'),
+    default: { computed: "the host's" },
+    description: 'Give each node this much memory, such as 4Gi.',
+  }),
   mounts: setting({
     ...ofHost,
     flag: 'mount',

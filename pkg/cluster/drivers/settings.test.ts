@@ -28,6 +28,8 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
   quick: true,
   fastTimers: true,
   substituteRoot: true,
+  nodeCpus: '2',
+  nodeMemory: '4Gi',
   mounts: [{ hostPath: '/src', nodePath: '/src', readOnly: true }],
   ports: [{ listenAddress: '127.0.0.1', hostPort: 8080, node: 'm-k8s', containerPort: 80, protocol: 'TCP' }],
   hostLoopbackPorts: [5432],
@@ -122,5 +124,5 @@ test.each(cases)('$label changes the input of $backend, or is rejected', async (
 
 test('complete settings have a value for every setting that needs one', () => {
   const missing = settingRows.filter(({ name }) => completeSpec({})[name] === undefined).map(({ name }) => name);
-  expect(missing).toEqual(['registryPort', 'kindName', 'build']);
+  expect(missing).toEqual(['nodeCpus', 'nodeMemory', 'registryPort', 'kindName', 'build']);
 });

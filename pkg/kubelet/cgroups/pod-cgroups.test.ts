@@ -32,6 +32,13 @@ test.each([
   expect(await cgroups.memory()).toEqual(supply);
 });
 
+test("a node's CPU limit applies to all pods together, and no pod gets a higher one", async () => {
+  const { tree, cgroups } = await startCgroups({ cpuQuota: true, cpuLimitMilliMax: 500 });
+  expect(await tree.read('/kubepods')).toMatchObject({ cpuQuotaUs: 50_000 });
+  expect(cgroups.limits(podWith('a', { limits: { cpu: '4' } })).cpuQuotaUs).toBe(50_000);
+  expect(cgroups.limits(podWith('a', { limits: { cpu: '100m' } })).cpuQuotaUs).toBe(10_000);
+});
+
 test('the CPU share of the Burstable class follows the requests of its pods', async () => {
   const { tree, cgroups } = await startCgroups();
   await cgroups.ensure(podWith('a', { requests: { cpu: '500m' } }));

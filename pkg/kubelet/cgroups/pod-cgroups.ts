@@ -6,6 +6,7 @@ import { cgroupWork } from '../contracts/instruments.ts';
 import { podUid } from '../contracts/labels.ts';
 import { type MemoryProtection, memoryProtection, type MemoryQosRules, podMemoryHighBytes } from '../pod/memory-qos.ts';
 import {
+  boundedQuotaUs,
   cpuPeriodUs,
   cpuQuotaUs,
   cpuShares,
@@ -115,7 +116,9 @@ export class PodCgroups {
   /** Creates the top-level QoS cgroups. `driver` replaces the initial cgroup driver from now on. */
   async start(driver = this.#tree): Promise<void> {
     this.#tree = driver;
+    const { cpuLimitMilliMax } = this.#quota;
     await this.#tree.ensure('/kubepods', {
+      ...(cpuLimitMilliMax !== undefined && { cpuPeriodUs, cpuQuotaUs: cpuQuotaUs(cpuLimitMilliMax) }),
       cpuShares: cpuShares(this.#allocatable.cpuMilli),
       memoryBytes: this.#limitMemory ? this.#allocatable.memoryBytes : 0,
       noSwap: !this.#swap,
@@ -182,7 +185,7 @@ export class PodCgroups {
     const amounts = podResources(pod);
     return this.#tree.kept({
       cpuShares: qosClass(pod) === 'BestEffort' ? cpuSharesMin : cpuShares(amounts.cpuMilli),
-      cpuQuotaUs: hasPodQuota(pod, this.#quota) ? cpuQuotaUs(amounts.cpuLimitMilli ?? 0) : 0,
+      cpuQuotaUs: hasPodQuota(pod, this.#quota) ? boundedQuotaUs(amounts.cpuLimitMilli ?? 0, this.#quota) : 0,
       memoryBytes: amounts.memoryLimitBytes ?? 0,
     });
   }
@@ -237,6 +240,10 @@ export class PodCgroups {
   /** Returns the total usage of all pods. */
   async total(): Promise<CgroupUsage> {
     return this.#tree.usage('/kubepods');
+  }
+  /** Returns the usage of the node's pods and its own services. */
+  async nodeUsage(): Promise<CgroupUsage> {
+    return this.#tree.usage('/');
   }
   /** The memory limit of all pods together, if they have one. */
   get memoryLimitBytes(): number | undefined {

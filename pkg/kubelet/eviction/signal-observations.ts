@@ -4,11 +4,11 @@ import type { DiskUse, HostInfo, HostUsage } from '../host/host-info.ts';
 import type { Supplies, Supply } from '../node/thresholds.ts';
 
 export interface SignalObserverDeps {
-  readonly hostInfo: Pick<HostInfo, 'memoryBytes'>;
+  readonly hostInfo: Pick<HostInfo, 'memoryBytes' | 'hasOwnMemory'>;
   readonly usage: HostUsage;
   readonly rootDir: string;
   readonly cri: Pick<ContainerRuntime, 'imageFilesystems'>;
-  readonly cgroups: Pick<PodCgroups, 'memory'>;
+  readonly cgroups: Pick<PodCgroups, 'memory' | 'nodeUsage'>;
 }
 
 /** Observes the node's available memory, disk space and PIDs. */
@@ -53,7 +53,20 @@ export class SignalObserver {
       if (found !== undefined) this.#imageDirectory = found[0]?.mountpoint ?? rootDir;
     }
     const pods = await cgroups.memory().catch(() => undefined);
-    return { ...this.own(), ...supply('allocatableMemory.available', pods) };
+    return {
+      ...this.own(),
+      ...supply('memory.available', await this.#sizedMemory()),
+      ...supply('allocatableMemory.available', pods),
+    };
+  }
+
+  /** A node with a size runs out of memory when it has used that, or when the host does. */
+  async #sizedMemory(): Promise<Supply | undefined> {
+    const { hostInfo, usage, cgroups } = this.#deps;
+    const used = hostInfo.hasOwnMemory === true ? await cgroups.nodeUsage().catch(() => undefined) : undefined;
+    if (used === undefined) return undefined;
+    const unusedBytes = Math.max(0, hostInfo.memoryBytes - used.workingSetBytes);
+    return { available: Math.min(unusedBytes, usage.availableMemoryBytes()), capacity: hostInfo.memoryBytes };
   }
 }
 

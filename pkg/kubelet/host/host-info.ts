@@ -15,6 +15,9 @@ import type { SystemCgroupNames } from './system-cgroups.ts';
 export interface HostInfo {
   readonly cpuMilli: number;
   readonly memoryBytes: number;
+  /** Whether the user has chosen these two, so that the host does not enforce them. */
+  readonly hasOwnCpus?: boolean;
+  readonly hasOwnMemory?: boolean;
   readonly diskBytes: number;
   /** Huge page memory, by page size. */
   readonly hugePages?: ReadonlyMap<number, number>;
@@ -78,6 +81,8 @@ export function readHostInfo(rootDir: string, overrides: HostOverrides, features
   return {
     cpuMilli: overrides.cpuMilli ?? cpus().length * 1000,
     memoryBytes,
+    hasOwnCpus: overrides.cpuMilli !== undefined,
+    hasOwnMemory: overrides.memoryBytes !== undefined,
     diskBytes: disk.blocks * disk.bsize,
     hugePages: hugePages('/sys/kernel/mm/hugepages'),
     info: {

@@ -147,6 +147,8 @@ export interface ResourceRules {
   readonly memoryCapacityBytes: number;
   /** Whether CPU limits are enforced. */
   readonly cpuQuota: boolean;
+  /** The CPU limit of all pods together. With cgroup v1, the kernel rejects a higher one for a pod or a container. */
+  readonly cpuLimitMilliMax?: number | undefined;
   /** Whether the container has CPUs of its own. They limit it already, and a quota would throttle it needlessly. */
   readonly hasExclusiveCpus?: (pod: Pod, container: Container) => boolean;
   /** Whether an out-of-memory condition kills all processes of a container instead of one; requires cgroup v2. */
@@ -164,7 +166,14 @@ export interface ResourceRules {
   readonly memoryQos?: ((pod: Pod, container: Container, amounts: ContainerAmounts) => object) | undefined;
 }
 
-export type QuotaRules = Pick<ResourceRules, 'cpuQuota' | 'hasExclusiveCpus' | 'omitsPartialLimits'>;
+export type QuotaRules = Pick<
+  ResourceRules,
+  'cpuQuota' | 'cpuLimitMilliMax' | 'hasExclusiveCpus' | 'omitsPartialLimits'
+>;
+
+export function boundedQuotaUs(milli: number, { cpuLimitMilliMax = Infinity }: QuotaRules): number {
+  return cpuQuotaUs(Math.min(milli, cpuLimitMilliMax));
+}
 
 /** Whether the pod's cgroup gets a CPU quota. It would also throttle a container that has none. */
 export function hasPodQuota(pod: Pod, { cpuQuota, hasExclusiveCpus }: QuotaRules): boolean {
@@ -245,7 +254,8 @@ export function containerResources(
   ownAmounts = containerAmounts(container.resources, pod.spec.resources),
 ): LinuxResources {
   const amounts = withDeviceAmounts(ownAmounts, pod, container);
-  const quotaUs = rules.hasExclusiveCpus?.(pod, container) === true ? noQuota : cpuQuotaUs(amounts.cpuLimitMilli);
+  const quotaUs =
+    rules.hasExclusiveCpus?.(pod, container) === true ? noQuota : boundedQuotaUs(amounts.cpuLimitMilli, rules);
   const swapBytes = rules.swapBytes?.(pod, container);
   const unified = {
     ...(rules.oomGroup ? { 'memory.oom.group': '1' } : {}),
