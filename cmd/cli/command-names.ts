@@ -5,6 +5,7 @@ export const commandNames = [
   'checkpoint',
   'rollback',
   'url',
+  'tool',
   'report',
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],
   ...['image build', 'image list', 'image tag', 'image remove', 'image prune', 'docker-env'],

@@ -72,7 +72,7 @@ async function setUp(): Promise<TranscriptCommands> {
   const replies = new Map<string, { readonly code: number; readonly stdout: string; readonly stderr: string }>();
   host.program = ({ argv, env, stdio }) => {
     const line = argv.join(' ');
-    const kubeconfig = argv.includes('kubectl') ? `KUBECONFIG=${env?.['KUBECONFIG']} ` : '';
+    const kubeconfig = argv.includes('kubectl') || argv.includes('helm') ? `KUBECONFIG=${env?.['KUBECONFIG']} ` : '';
     host.record(`run ${kubeconfig}${line}${stdio === 'inherit' || stdio?.[0] === 'inherit' ? ' < stdin' : ''}`);
     return [...replies].findLast(([part]) => line.includes(part))?.[1] ?? {};
   };

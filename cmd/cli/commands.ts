@@ -243,10 +243,20 @@ export const commands = {
   url: {
     group: working,
     summary: 'Print the URL of a Service, an Ingress or an HTTPRoute on this host',
-    details: 'It publishes the port on 127.0.0.1 if necessary. The defaults are the namespace "default" and the first port. For an Ingress or a route, write ingress/[NAMESPACE/]NAME[:HOST] or httproute/[NAMESPACE/]NAME[:HOST].',
+    details:
+      'It publishes the port on 127.0.0.1 if necessary. The defaults are the namespace "default" and the first port. For an Ingress or a route, write ingress/[NAMESPACE/]NAME[:HOST] or httproute/[NAMESPACE/]NAME[:HOST].',
     usage: '[NAMESPACE/]SERVICE[:PORT] | ingress/NAME | httproute/NAME',
     completes: 'service',
     argumentsMax: 1,
+    flags: selection,
+  },
+  tool: {
+    group: working,
+    summary: 'Run a program of this host, such as helm, against the cluster',
+    details:
+      "It gets the cluster's kubeconfig, and no variable that selects another cluster, such as HELM_KUBECONTEXT.",
+    usage: 'PROGRAM [ARG...]',
+    passesThrough: true,
     flags: selection,
   },
   shell: {

@@ -15,6 +15,7 @@ import { deleteClusters, reset, save, start, stop, upgrade } from './lifecycle.t
 import { Session, type Action } from './session.ts';
 import { report } from './report.ts';
 import { status, url } from './status.ts';
+import { tool } from './tool.ts';
 import { tunnel } from './tunnel.ts';
 import { otherToolsHint } from './other-tools.ts';
 import { imageGroup, isCommand, splitCommand, type CommandName } from './command-names.ts';
@@ -45,6 +46,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
   checkpoint,
   rollback,
   url,
+  tool,
   report,
   'image build': buildImage,
   'image list': listImages,

@@ -147,6 +147,8 @@ export interface StopOptions {
 export interface Cluster extends WorkloadCluster {
   /** The path of the kubeconfig, for the KUBECONFIG variable. */
   readonly kubeconfigFile: string;
+  /** The environment in which a tool such as Helm reaches this cluster, and none that you have selected. */
+  readonly env: Readonly<Record<string, string | undefined>>;
   /** The nodes, to run commands on or to power off. */
   readonly nodes: readonly ClusterNode[];
   /** The ports that are published on the host now, as in `coxswain status --output=json`. */

@@ -26,6 +26,7 @@ import type { RemovableCluster } from '../temporary/temporary-cluster.ts';
 import { exportLogs } from '../operations/export-logs.ts';
 import { logSources } from '../operations/log-sources.ts';
 import { publishedPorts, publishedUrl } from '../operations/published-ports.ts';
+import { toolEnvironment } from '../operations/tool-environment.ts';
 import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
 
 const buildOutputCharactersMax = 8_000;
@@ -186,6 +187,9 @@ export async function createHandle(running: RemovableCluster, host: ClusterHost)
   return {
     kubeconfig,
     kubeconfigFile,
+    get env() {
+      return toolEnvironment(running.stateDirectory, process.env);
+    },
     nodes: running.nodes,
     snapshot: (options) => operations.snapshot(options),
     restore: (state) => operations.restore(state),

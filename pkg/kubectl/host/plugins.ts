@@ -1,10 +1,10 @@
 /** Finds and runs plugins: executables on PATH whose names start with `kubectl-`. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { attempt, errorMessage } from '../../base/errors.ts';
+import { waitForForegroundChild } from '../../base/foreground-child.ts';
 import { batchQuote, shellQuote } from '../../base/shell/quote.ts';
 import { commands } from '../commands.ts';
 import { Failure } from '../failure.ts';
@@ -12,7 +12,6 @@ import { named } from '../find-command.ts';
 import type { PluginFile } from '../terminal.ts';
 
 const prefix = 'kubectl-';
-const forwardedSignals = ['SIGTERM', 'SIGHUP'] as const;
 const isWindows = process.platform === 'win32';
 /** On Windows, the extension makes a file executable. */
 const windowsExtension = /\.(com|exe|bat|cmd)$/i;
@@ -86,19 +85,11 @@ function startPlugin({ file, args }: PluginCall, env: NodeJS.ProcessEnv): ChildP
 export async function runPlugin(plugin: PluginCall, kubectl: readonly string[]): Promise<number> {
   const directory = mkdtempSync(path.join(tmpdir(), 'kubectl-plugin-'));
   const child = startPlugin(plugin, { ...process.env, KUBECTL_PATH: writeScript(directory, kubectl) });
-  const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
-  // The terminal sends SIGINT to the plugin too, which decides whether to exit.
-  const ignore = (): void => undefined;
-  process.on('SIGINT', ignore);
-  for (const signal of forwardedSignals) process.on(signal, forward);
   try {
-    const [code, signal] = (await once(child, 'exit')) as [number, null] | [null, NodeJS.Signals];
-    return code === null ? 128 + constants.signals[signal] : code;
+    return await waitForForegroundChild(child);
   } catch (cause) {
     throw new Failure(`error: failed to run plugin ${plugin.file}: ${errorMessage(cause)}`, 1, { cause });
   } finally {
-    process.off('SIGINT', ignore);
-    for (const signal of forwardedSignals) process.off(signal, forward);
     rmSync(directory, { recursive: true, force: true });
   }
 }
