@@ -1,4 +1,4 @@
-/** The annotations of ingress-nginx that Coxswain's ingress controller rejects, apart from the `auth-*` ones. */
+/** The annotations of ingress-nginx that Coxswain's ingress controller rejects or ignores, apart from the `auth-*` ones. */
 import { annotationPrefix } from './ingress-auth.ts';
 import { parseSnippet, unsupportedDirective } from './nginx-snippets.ts';
 
@@ -28,7 +28,7 @@ export function needsRegex(values: ReadonlyMap<string, string>, path: string): b
   return rewriteTarget(values, path) !== undefined || parseFlag(values.get('use-regex')) === true;
 }
 
-const unsupported = new Set(['stream-snippet', 'modsecurity-snippet', 'mirror-target', 'proxy-ssl-secret']);
+const unsupported = new Set(['modsecurity-snippet', 'proxy-ssl-secret']);
 
 const accessChecks = [/^(?:white|allow|deny)list-source-range$/, /^auth-type$/, /^auth-url$/];
 
@@ -38,17 +38,8 @@ function rejection(name: string, value: string, values: ReadonlyMap<string, stri
     case 'server-snippet':
     case 'auth-snippet':
       return unsupportedDirective(name, parseSnippet(value));
-    case 'ssl-prefer-server-ciphers':
-      return parseFlag(value) === false ? 'only "true" is supported' : undefined;
     case 'backend-protocol':
       return /^(?:FCGI|AUTO_HTTP)$/i.test(value) ? `${value} is not supported` : undefined;
-    case 'proxy-http-version':
-      return value === '1.0' ? 'only 1.1 is supported' : undefined;
-    case 'upstream-hash-by-subset':
-      return parseFlag(value) ? 'it is not supported' : undefined;
-    case 'limit-rate':
-      // nginx limits the rate only of buffered responses.
-      return value !== '0' && values.get('proxy-buffering') === 'on' ? 'it is not supported' : undefined;
     case 'satisfy': {
       const checks = accessChecks.filter((pattern) => [...values.keys()].some((other) => pattern.test(other)));
       const hasSnippetCheck = /\b(?:allow|deny)\s/.test(values.get('configuration-snippet') ?? '');
@@ -59,7 +50,29 @@ function rejection(name: string, value: string, values: ReadonlyMap<string, stri
   }
 }
 
-/** Returns the first annotation whose result the controller cannot reproduce, and the reason. */
+/** Returns why the controller ignores an annotation, which changes neither who has access nor the response. */
+export function ignoredAnnotationReason(name: string, values: ReadonlyMap<string, string>): string | undefined {
+  const value = values.get(name);
+  switch (name) {
+    case 'ssl-prefer-server-ciphers':
+      return parseFlag(value) === false ? 'the proxy always prefers its own order' : undefined;
+    case 'proxy-http-version':
+      return value === '1.0' ? 'backends get HTTP/1.1' : undefined;
+    case 'upstream-hash-by-subset':
+      return parseFlag(value) ? 'each key leads to one endpoint' : undefined;
+    case 'limit-rate':
+      // nginx limits the rate only of buffered responses.
+      return value !== '0' && values.get('proxy-buffering') === 'on' ? 'responses are sent at full speed' : undefined;
+    case 'mirror-target':
+      return 'requests are not mirrored';
+    case 'stream-snippet':
+      return 'the proxy opens no other ports';
+    default:
+      return undefined;
+  }
+}
+
+/** Returns the first annotation that changes access or the response, and that the controller cannot reproduce. */
 export function rejectedAnnotation(values: ReadonlyMap<string, string>): readonly [string, string] | undefined {
   for (const [name, value] of values) {
     const reason = rejection(name, value, values);

@@ -4,6 +4,11 @@ import type { Ingress, IngressClass } from '../generated/types/networking-v1.ts'
 /** The `spec.controller` of the IngressClasses that the controller serves. */
 export const ingressControllerName = 'coxswain.io/ingress-controller';
 export const nginxControllerName = 'k8s.io/ingress-nginx';
+/** Coxswain's controller serves the usual classes of these, until they are installed. */
+const controllersByClass = new Map([
+  ['nginx', nginxControllerName],
+  ['traefik', 'traefik.io/ingress-controller'],
+]);
 export const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
 /** The legacy annotation that predates IngressClass. Many charts still use it. */
 export const classAnnotation = 'kubernetes.io/ingress.class';
@@ -25,8 +30,8 @@ export function isOtherClass({ spec }: IngressClass): boolean {
 }
 
 /**
- * Returns the IngressClass whose controller serves an Ingress. The class `nginx` needs no object, because the
- * installer of ingress-nginx would fail if one existed.
+ * Returns the IngressClass whose controller serves an Ingress. The classes of `controllersByClass` need no
+ * object, because their controllers' installers would fail if one existed.
  */
 export function servingClass(ingress: Ingress, classes: readonly IngressClass[]): IngressClass | undefined {
   const wanted = requestedClass(ingress);
@@ -35,10 +40,11 @@ export function servingClass(ingress: Ingress, classes: readonly IngressClass[])
     return defaults.find((row) => !isOtherClass(row)) ?? defaults[0];
   }
   const named = classes.find(({ metadata }) => metadata.name === wanted);
-  if (named !== undefined || wanted !== 'nginx') return named;
-  // ingress-nginx serves the legacy annotation whatever the name of its IngressClass.
+  const controller = controllersByClass.get(wanted);
+  if (named !== undefined || controller === undefined) return named;
+  // Both serve the legacy annotation whatever the name of their IngressClass.
   const isLegacy = ingress.spec?.ingressClassName === undefined;
-  const upstream = isLegacy ? classes.find(({ spec }) => spec?.controller === nginxControllerName) : undefined;
+  const upstream = isLegacy ? classes.find(({ spec }) => spec?.controller === controller) : undefined;
   return upstream ?? classes.find((row) => !isOtherClass(row));
 }
 

@@ -76,7 +76,7 @@ spec:
   await kubectl('delete', 'volumesnapshot/before-upgrade', 'pod/data', 'pvc/data');
 });
 
-test("manifests with k3d's classes work", async () => {
+test('manifests with the classes of other clusters work', async () => {
   await apply(blockOf('docs/migrating.md', 'kind: IngressClass'));
   await apply(blockOf('docs/migrating.md', 'kind: StorageClass'));
   await apply(`apiVersion: v1
@@ -92,7 +92,7 @@ spec:
   containers: [{name: main, image: busybox, command: [sleep, "3600"], volumeMounts: [{name: v, mountPath: /v}]}]
   volumes: [{name: v, persistentVolumeClaim: {claimName: k3d}}]
 `);
-  await kubectl('create', 'ingress', 'k3d', '--class=traefik', '--rule=k3d.test/=k3d:80');
+  await kubectl('create', 'ingress', 'k3d', '--class=contour', '--rule=k3d.test/=k3d:80');
   await readyPods('run=k3d', 1);
   await eventually(
     'the Ingress has an address',
@@ -100,7 +100,7 @@ spec:
     (ip) => ip !== '',
   );
   await kubectl('delete', 'ingress/k3d', 'pod/k3d', 'pvc/k3d');
-  await kubectl('delete', 'ingressclass/traefik', 'storageclass/local-path');
+  await kubectl('delete', 'ingressclass/contour', 'storageclass/local-path');
 });
 
 test('the VerticalPodAutoscaler is installed', async () => {

@@ -390,8 +390,8 @@ const networking: readonly Case[] = [
   },
   {
     name: 'ingress-class',
-    objects: [deployment(nginx()), service(), ingress('app', 80, { ingressClassName: 'traefik' })],
-    finding: /^IngressClassNotFound: .*traefik/,
+    objects: [deployment(nginx()), service(), ingress('app', 80, { ingressClassName: 'contour' })],
+    finding: /^IngressClassNotFound: .*contour/,
   },
   {
     name: 'policy-dns',

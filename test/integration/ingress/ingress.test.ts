@@ -90,7 +90,7 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
       rules: [rule(`${service}.example.com`, row('/', service))],
     });
     ingress({ name: 'mine', spec: spec('web') });
-    ingress({ name: 'foreign', spec: spec('api', 'traefik') });
+    ingress({ name: 'foreign', spec: spec('api', 'contour') });
     ingress({ name: 'lost', spec: spec('missing', 'coxswain'), annotations: { 'rate-limit': '5' } });
     ingress({ name: 'guarded', spec: spec('login'), annotations: { 'auth-type': 'basic' } });
     await served('/', 'web /', 'web.example.com');
@@ -100,13 +100,21 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     await rig.until('events', () => rig.events.length === 4);
     expect([...rig.events].sort()).toEqual([
       'IgnoredAnnotation: annotation nginx.ingress.kubernetes.io/rate-limit is ignored: ingress-nginx has no such annotation',
-      'IngressClassNotFound: IngressClass traefik does not exist; install its controller, set ingressClassName to coxswain, or create the class with the controller coxswain.io/ingress-controller',
+      'IngressClassNotFound: IngressClass contour does not exist; install its controller, set ingressClassName to coxswain, or create the class with the controller coxswain.io/ingress-controller',
       'InvalidAuthentication: annotation nginx.ingress.kubernetes.io/auth-secret: it must name a Secret in namespace shop; requests are denied',
       'ServiceNotFound: Service shop/missing does not exist',
     ]);
   });
 
-  test.each(['traefik', 'nginx-internal'])('the class %s is served once it exists, as its event says', async (name) => {
+  test('the class traefik is served until Traefik is installed', async () => {
+    ingress({ name: 'k3d', spec: { ingressClassName: 'traefik', rules: [rule('a.example.com', row('/', 'web'))] } });
+    await served('/', 'web /', 'a.example.com');
+    const spec = { controller: 'traefik.io/ingress-controller' };
+    rig.server.seed(ingressClasses, { metadata: { name: 'traefik' }, spec } as never);
+    await served('/', '404', 'a.example.com');
+  });
+
+  test.each(['contour', 'nginx-internal'])('the class %s is served once it exists, as its event says', async (name) => {
     ingress({ name: 'field', spec: { ingressClassName: name, rules: [rule('a.example.com', row('/', 'web'))] } });
     rig.server.seed(ingresses, {
       metadata: { name: 'legacy', namespace: 'shop', annotations: { 'kubernetes.io/ingress.class': name } },

@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { nginxAnnotations, rejectedAnnotation } from '../../../api/ingress-annotations.ts';
+import { ignoredAnnotationReason, nginxAnnotations, rejectedAnnotation } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
 import { asksForNginx } from '../../../api/ingress-classes.ts';
 import { checkDns1123Subdomain } from '../../../api/names.ts';
@@ -108,7 +108,10 @@ function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSett
   const isNginx = asksForNginx(ingress);
   const values = new AnnotationValues(texts);
   for (const name of texts.keys()) {
-    if (!isNginxAnnotation(name)) values.warn(name, 'ingress-nginx has no such annotation');
+    const reason = isNginxAnnotation(name)
+      ? ignoredAnnotationReason(name, texts)
+      : 'ingress-nginx has no such annotation';
+    if (reason !== undefined) values.warn(name, reason);
   }
   checkRewriteTarget(values);
   if (values.flag('enable-opentelemetry')) values.warn('enable-opentelemetry', 'the proxy records no traces');

@@ -592,14 +592,9 @@ const injected = 'a\n  http-request return status 200';
 const rejected: readonly Row[] = [
   ...Object.entries({
     'configuration-snippet': 'rewrite ^/a /b break;',
-    'stream-snippet': 'server { listen 9000; }',
     'ssl-ciphers': 'NO-SUCH-CIPHER',
-    'ssl-prefer-server-ciphers': 'false',
-    'proxy-http-version': '1.0',
-    'upstream-hash-by-subset': 'true',
     'modsecurity-snippet': 'SecRuleEngine On',
     'custom-headers': 'other/headers',
-    'mirror-target': 'http://mirror.test',
     'proxy-ssl-secret': 'shop/client',
     'backend-protocol': 'FCGI',
     'rewrite-target': '/$uri',
@@ -642,9 +637,23 @@ const ignored: readonly Row[] = [
   {
     name: 'limit-rate with buffering',
     annotations: { 'limit-rate': '1', 'proxy-buffering': 'on' },
-    exchanges: [['/', 503]],
-    event: 'limit-rate: ',
+    exchanges: [['/', 'web /']],
+    event: 'limit-rate is ignored',
   },
+  ...Object.entries({
+    'stream-snippet': 'server { listen 9000; }',
+    'ssl-prefer-server-ciphers': 'false',
+    'proxy-http-version': '1.0',
+    'upstream-hash-by-subset': 'true',
+    'mirror-target': 'http://mirror.test',
+  }).map(
+    ([name, value]): Row => ({
+      name: `${name} changes neither access nor the response`,
+      annotations: { [name]: value },
+      exchanges: [['/', 'web /']],
+      event: `${name} is ignored`,
+    }),
+  ),
   {
     name: 'satisfy with one check',
     annotations: { satisfy: 'any', 'allowlist-source-range': '192.0.2.1' },
