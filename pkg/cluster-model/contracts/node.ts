@@ -83,6 +83,8 @@ export interface ForwardedPort extends RequestedPort {
   readonly kind: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'Mapping';
   /** The Service to which a mapping leads now, unless it names a node. */
   readonly mappedService?: string;
+  /** The addresses of the load balancer to which the port leads, if they are outside the node network. */
+  readonly outsideAddresses?: readonly string[] | undefined;
   /** The host address of a mapping. Other ports are published on 127.0.0.1. */
   readonly address?: string;
   /** The preferred host port. */

@@ -1,9 +1,10 @@
+import { isIPv4 } from 'node:net';
 import { appLabel } from '../../api/ingress-classes.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { ForwardedPort, RequestedPort } from '../../cluster-model/contracts/node.ts';
-import { ipv6AddressOf } from '../../cluster-model/contracts/topology.ts';
+import { ipv6AddressOf, networkOf } from '../../cluster-model/contracts/topology.ts';
 import type { PortRequest } from './forward-listen.ts';
 
 export interface Target {
@@ -11,7 +12,7 @@ export interface Target {
   readonly port: number;
   /** The address of the node that leads to `host`, if that is a pod. */
   readonly via?: string;
-  /** Whether a ready pod is behind it. A refusal then means that kube-proxy has yet to add its rule. */
+  /** Whether a ready pod is behind it. A refusal then means that kube-proxy or the pod needs another moment. */
   readonly isReady?: boolean;
 }
 
@@ -51,6 +52,11 @@ const fallbackOffset = 8000;
 
 const nameOf = ({ metadata }: Service): string => `${metadata.namespace}/${metadata.name}`;
 
+/** The sandbox has no route to such an address, which MetalLB's guides often name. */
+function isOutside(address: string, [anyNode]: readonly string[]): boolean {
+  return anyNode !== undefined && isIPv4(address) && networkOf(address) !== networkOf(anyNode);
+}
+
 function oldestFirst(services: readonly Service[]): Service[] {
   const order = (service: Service): string => `${service.metadata.creationTimestamp} ${nameOf(service)}`;
   return [...services].sort((a, b) => (order(a) < order(b) ? -1 : 1));
@@ -73,7 +79,7 @@ export function servingOrder(
 
 /**
  * Returns the TCP and UDP ports to publish on the host. A node port is forwarded to the nodes. A load balancer's port
- * is forwarded to its address, or to the nodes until it has one.
+ * is forwarded to its address, or to the nodes unless it has one on their network.
  *
  * The result is in order of priority. `serving` lists the Services with endpoints, in the order in which they got them.
  * They come first, led by an ingress controller that the user has installed. The others follow by age, except that the
@@ -98,6 +104,7 @@ export function planPorts(
     const { metadata, spec, status } = service;
     if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') continue;
     const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+    const outsideAddresses = addresses.filter((address) => isOutside(address, nodes));
     const hosts = spec.ipFamilies?.includes('IPv4') === false ? nodes.map(ipv6AddressOf) : nodes;
     for (const { port, nodePort = 0, protocol = 'TCP' } of spec.ports ?? []) {
       if (protocol !== 'TCP' && protocol !== 'UDP') continue;
@@ -105,9 +112,12 @@ export function planPorts(
       const onNodes = nodePort === 0 ? [] : hosts.map((host) => ({ host, port: nodePort }));
       if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
       if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;
-      const targets = addresses.length > 0 ? addresses.map((host) => ({ host, port })) : onNodes;
+      const targets =
+        addresses.length > 0 && outsideAddresses.length === 0 ? addresses.map((host) => ({ host, port })) : onNodes;
       const candidates = [port, ...(port + fallbackOffset < 65_536 ? [port + fallbackOffset] : []), 0];
-      if (targets.length > 0) result.push({ ...about, kind: 'LoadBalancer', candidates, targets });
+      if (targets.length === 0 && addresses.length === 0) continue;
+      const outside = outsideAddresses.length > 0 && { outsideAddresses };
+      result.push({ ...about, kind: 'LoadBalancer', candidates, targets, ...outside });
     }
   }
   return result;

@@ -90,7 +90,11 @@ function readyEndpoint({ endpoints }: EndpointSlice): Endpoint | undefined {
 
 /** Keeps only what a connection needs, because a cluster can have thousands of endpoints. */
 function trimSlice(slice: EndpointSlice): EndpointSlice {
-  const endpoints = slice.endpoints?.map(({ addresses, conditions, nodeName }) => ({ addresses, conditions, nodeName }));
+  const endpoints = slice.endpoints?.map(({ addresses, conditions, nodeName }) => ({
+    addresses,
+    conditions,
+    nodeName,
+  }));
   return { ...keepLabels(slice), endpoints };
 }
 
@@ -290,8 +294,8 @@ export class ServiceForwarder implements Runnable {
   }
 
   #targets(plan: PlannedPort): readonly Target[] {
-    const { mappedService: service = plan.service, targets } = plan;
-    if (targets.length === 0) return this.#podTargets(service, plan);
+    const service = plan.mappedService ?? plan.service;
+    const targets = plan.targets.length === 0 ? this.#podTargets(service, plan) : plan.targets;
     return this.#hasReadyPod(service) ? targets.map((target) => ({ ...target, isReady: true })) : targets;
   }
 
@@ -365,6 +369,7 @@ export class ServiceForwarder implements Runnable {
         ...(address !== undefined && { address }),
         ...(origin !== undefined && { origin }),
         ...(mappedService !== undefined && { mappedService }),
+        outsideAddresses: open.plan.outsideAddresses,
         ...(port !== undefined && { port }),
         ...(relayPort !== undefined && { relayPort }),
         ...(holders.length > 0 && { usedBy: Object.fromEntries(holders) }),

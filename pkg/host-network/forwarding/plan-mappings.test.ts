@@ -51,6 +51,16 @@ test('a mapping to a node falls back only to a load balancer whose port it takes
   expect(targetHosts('8080:3000')).toEqual(['192.0.2.10']);
 });
 
+test('a load balancer outside the node network is reached at its node port', () => {
+  const outside = balancer('shop', 'web', '172.18.255.200');
+  const [, port] = planPorts(
+    [{ ...outside, spec: { ...outside.spec, ports: [{ port: 80, nodePort: 30080 }] } }],
+    nodes,
+  );
+  expect(port?.targets).toEqual(nodes.map((host) => ({ host, port: 30080 })));
+  expect(port?.outsideAddresses).toEqual(['172.18.255.200']);
+});
+
 test('a requested port is published only while its Service has it', () => {
   const request = { service: 'shop/web', servicePort: 80, protocol: 'TCP' } as const;
   const others = [

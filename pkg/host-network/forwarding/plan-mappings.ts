@@ -3,7 +3,7 @@ import { anyBalancer, isNodeName, type PortMapping } from '../../cluster-model/c
 import { addressOfNode, ipv6AddressOf } from '../../cluster-model/contracts/topology.ts';
 import type { PlannedPort, Target } from './forward-plan.ts';
 
-type Destination = Pick<PlannedPort, 'targets' | 'mappedService'>;
+type Destination = Pick<PlannedPort, 'targets' | 'mappedService' | 'outsideAddresses'>;
 
 /** The node port of an IPv6-only Service is open only at the node's IPv6 address. */
 function nodeTarget(
@@ -33,12 +33,17 @@ function mappingDestination(
     return { targets: [target, ...(displaced?.targets ?? [])] };
   }
   const balancer = balancers.find(({ service }) => node === anyBalancer || service === node);
-  if (balancer !== undefined) return { targets: balancer.targets, mappedService: balancer.service };
+  if (balancer !== undefined) {
+    return { targets: balancer.targets, mappedService: balancer.service, outsideAddresses: balancer.outsideAddresses };
+  }
   if (node === anyBalancer) return { targets: nodes.map((address) => nodeTarget(address, mapping, ofServices)) };
   return { targets: [], mappedService: node };
 }
 
-function isReplacedBy({ kind, service, servicePort, protocol, candidates }: PlannedPort, mapping: PlannedPort): boolean {
+function isReplacedBy(
+  { kind, service, servicePort, protocol, candidates }: PlannedPort,
+  mapping: PlannedPort,
+): boolean {
   if (protocol !== mapping.protocol) return false;
   if (kind === 'LoadBalancer') return mapping.mappedService === service && mapping.servicePort === servicePort;
   const isSamePort = mapping.candidates[0] === candidates[0] && mapping.servicePort === candidates[0];

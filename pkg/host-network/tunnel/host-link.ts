@@ -8,7 +8,7 @@ import { hostRoutes } from '../../host/host-networks.ts';
 import { readValue } from '../../host/proc.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { standardPath } from '../../host/toolbox.ts';
-import { conflictingRoute, tunnelLinkOf, type TunnelPlan } from './tunnel-plan.ts';
+import { conflictingRoute, routableAddresses, tunnelLinkOf, type TunnelPlan } from './tunnel-plan.ts';
 
 const sandboxEnd = 'tunnel0';
 /** A bridge without an address of its own takes the lowest of its ports. */
@@ -81,6 +81,22 @@ function restrictLink(link: string, hasIpv6: boolean): void {
   };
   for (const [name, value] of Object.entries(settings)) {
     attempt(() => writeFileSync(`/proc/sys/net/${name}`, value));
+  }
+}
+
+/** Makes `routed`, the addresses that have a route through the link, follow those of the load balancers. */
+export async function updateBalancerRoutes(
+  link: string,
+  routed: Set<string>,
+  wanted: readonly unknown[],
+): Promise<void> {
+  for (const address of [...routed].filter((each) => !wanted.includes(each))) {
+    routed.delete(address);
+    await run('ip', 'route', 'del', address, 'dev', link);
+  }
+  for (const address of wanted.length === 0 ? [] : routableAddresses(wanted, hostRoutes())) {
+    await run('ip', 'route', 'add', address, 'dev', link);
+    routed.add(address);
   }
 }
 

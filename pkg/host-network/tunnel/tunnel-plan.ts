@@ -1,6 +1,7 @@
 /** What a tunnel adds to the host. It is fixed while root agrees to it, whatever the cluster's files say later. */
 import { createHash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
+import { isIPv4 } from 'node:net';
 import { parseCidr } from '../../api/addresses.ts';
 import { attempt } from '../../base/errors.ts';
 import { rangesOverlap } from '../../cluster-model/config/address-ranges.ts';
@@ -41,6 +42,20 @@ export function planTunnel(
     // kind's network is a /16, so guides for MetalLB take the addresses from X.Y.255.200 on.
     balancerRange: kindName === undefined ? undefined : address.replace(/\d+\.\d+$/, '255.0/24'),
   };
+}
+
+/** Docker gives kind one of these two networks, so scripts have literal addresses of them. */
+const kindNetworks = '172.18.0.0/15';
+
+/**
+ * Returns those of the load balancers' addresses that may get a route of their own. The cluster's owner chooses them, so
+ * they must not take over any other of the host's destinations.
+ */
+export function routableAddresses(addresses: readonly unknown[], hostRoutes: readonly string[]): readonly string[] {
+  const valid = addresses.filter((address): address is string => typeof address === 'string' && isIPv4(address));
+  return [...new Set(valid)].filter(
+    (address) => rangesOverlap(kindNetworks, `${address}/32`) && !conflictingRoute(`${address}/32`, hostRoutes),
+  );
 }
 
 /** Returns a route that overlaps a range. A default route does not count, nor do a VPN's two halves of it. */

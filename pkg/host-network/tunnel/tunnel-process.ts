@@ -11,10 +11,10 @@ import { listen } from '../../base/http/listen.ts';
 import { readValue } from '../../host/proc.ts';
 import { sandboxPid } from '../../host/sandbox-process.ts';
 import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
-import { addHostLink, hasLink, removeHostLink } from './host-link.ts';
+import { addHostLink, hasLink, removeHostLink, updateBalancerRoutes } from './host-link.ts';
 import { tunnelLinkOf, tunnelSocketOf, type TunnelPlan } from './tunnel-plan.ts';
 
-/** Commands ask for a look themselves. This interval is for crashes, and for directories that were just removed. */
+/** Commands ask for a look themselves. This interval is for load balancers, crashes and removed directories. */
 const lookIntervalMs = 5_000;
 
 function ownerOfProcess(pid: number): number {
@@ -28,6 +28,7 @@ class Tunnel {
   /** The owner can write any PID to the cluster's files, but gets no link to the processes of other users. */
   readonly #owner: number;
   #linkedSandbox: number | undefined;
+  readonly #routedAddresses = new Set<string>();
   #isEnding = false;
   #lastLook: Promise<unknown> = Promise.resolve();
 
@@ -56,9 +57,17 @@ class Tunnel {
     }
     const pid = sandboxPid(this.#root);
     const sandbox = pid !== undefined && ownerOfProcess(pid) === this.#owner ? pid : undefined;
+    await this.#updateLink(sandbox);
+    if (sandbox === undefined) return;
+    const addresses = (sandboxFiles.ports.read(this.#root) ?? []).flatMap((port) => port.outsideAddresses ?? []);
+    await updateBalancerRoutes(this.#link, this.#routedAddresses, addresses);
+  }
+
+  async #updateLink(sandbox: number | undefined): Promise<void> {
     const needsLink = sandbox !== undefined;
     if (sandbox === this.#linkedSandbox && hasLink(this.#link) === needsLink) return;
     this.#linkedSandbox = undefined;
+    this.#routedAddresses.clear();
     await removeHostLink(this.#link);
     if (sandbox === undefined) return;
     await addHostLink(this.#plan, sandbox);

@@ -18,6 +18,17 @@ coxswain tunnel 2>&1 | grep -o 'already uses.*'
 ip route del 192.168.0.0/16
 
 coxswain tunnel > /dev/null; reach
+
+# The node has the address, as it would with MetalLB.
+coxswain shell -- ip address add 172.18.255.200/32 dev eth0
+coxswain kubectl run web --image=nginx > /dev/null
+coxswain kubectl expose pod web --port=80 --type=LoadBalancer --overrides='{"spec":{"loadBalancerClass":"a.test/b"}}' > /dev/null
+coxswain kubectl patch service web --subresource=status -p '{"status":{"loadBalancer":{"ingress":[{"ip":"172.18.255.200"}]}}}' > /dev/null
+page() { curl -s --noproxy '*' --max-time 5 --retry 60 --retry-delay 1 --retry-all-errors "$1" | grep -o -m 1 Welcome; }
+page http://172.18.255.200; page "$(coxswain url web)"
+coxswain kubectl delete service web > /dev/null
+while ip route | grep -q 172.18.255.200; do sleep 1; done
+
 coxswain stop --force > /dev/null; links
 coxswain start > /dev/null; reach
 coxswain delete --force > /dev/null; links
@@ -36,7 +47,7 @@ echo "sockets: $(grep -c -e -tunnel /proc/net/unix)"
     };
     const { stdout, stderr } = await runCommand('unshare', ['--net', 'bash', '-c', script], { env });
     expect(stderr).not.toContain('failed');
-    expect(stdout).toBe('already uses 192.168.0.0/16\nok\nlinks: 0\nok\nlinks: 0\nsockets: 0\n');
+    expect(stdout).toBe('already uses 192.168.0.0/16\nok\nWelcome\nWelcome\nlinks: 0\nok\nlinks: 0\nsockets: 0\n');
   },
   600_000,
 );
