@@ -30,7 +30,7 @@ function idWarnings(pod: Pod, { mappedIds, substitutesRoot }: IdRules): readonly
     // The pod's spec does not show whether its entry point switches users.
     if (isOwnPod(pod)) return [];
     if (substitutesRoot !== true) return [warning('A program that switches users fails', substituteRootAdvice)];
-    return [warning('A program that switches users stays root, and that of postgres loops forever')];
+    return [warning('A program that switches users stays root, and the entry points of most databases loop forever')];
   }
   // The sandbox and the volumes need these IDs before any container does, and their errors do not give the cause.
   const { runAsUser = 0, runAsGroup = 0, fsGroup = 0, supplementalGroups = [] } = pod.spec.securityContext ?? {};
