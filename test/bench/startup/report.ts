@@ -9,7 +9,7 @@ export function print(line: string): void {
 }
 
 function printRow(name: string, cells: readonly string[]): void {
-  print(`${name.padEnd(32)}${cells.map((cell) => cell.padStart(22)).join('')}`);
+  print(`${name.padEnd(32)}${cells.map((cell) => ` ${cell}`.padStart(22)).join('')}`);
 }
 
 export function printPrograms(programs: readonly ProgramUsage[]): void {
