@@ -9,11 +9,10 @@ export interface Profile {
 }
 
 export const profiles = {
-  create: { spec: { etcdMembers: 1 }, hasAnyPort: true },
+  create: { spec: {}, hasAnyPort: true },
   kind: {
     // kind's address ranges, and the add-ons that it lacks.
     spec: {
-      etcdMembers: 1,
       podNetworkCidr: '10.244.0.0/16',
       serviceCidr: '10.96.0.0/16',
       disable: ['address-announcer', 'metrics-server', 'volume-snapshots', 'ingress'],
@@ -21,7 +20,7 @@ export const profiles = {
     hasAnyPort: true,
   },
   // Tutorials for the Vagrant cluster name the nodes' addresses.
-  tutorial: { spec: { nodeNetwork: nodeNetworkCidr } },
+  tutorial: { spec: { etcdMembers: 3, nodeNetwork: nodeNetworkCidr } },
   library: { spec: {} },
 } as const satisfies Readonly<Record<string, Profile>>;
 

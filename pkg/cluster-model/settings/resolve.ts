@@ -28,17 +28,14 @@ export interface HostConditions {
 /** The driver for a cluster that names none, without checking the host. */
 const platformDriver: DriverName = process.platform === 'linux' ? 'namespaces' : 'docker';
 
-/**
- * Adds the defaults. Records of version 1 omit them, so the default of a setting that those have can
- * change only in a profile.
- */
+/** Adds the defaults. Records of version 1 omit them, so a changed default needs its former value in their migration. */
 export function completeSpec(given: ClusterSpec): CompleteSpec {
   const spec = withConstantDefaults(given) as CompleteSpec;
   const computed: ClusterSpec = {
     driver: platformDriver,
     kubernetesVersion: defaultKubernetesVersion,
     workers: spec.quick || spec.controlPlanes > 1 ? 0 : 2,
-    etcdMembers: spec.quick || spec.controlPlanes > 1 ? 1 : 3,
+    etcdMembers: 1,
     offline: false,
     apiPort,
     ipFamily: isDualStack(rangesOf(spec)) ? 'dual' : 'ipv4',
@@ -75,6 +72,8 @@ export function resolveSpec(
   const needsNetwork = hasSetting(spec, 'nodeNetwork') && spec.nodeNetwork === undefined;
   return completeSpec(
     withChanges(spec, {
+      // Several control-plane nodes have one member each.
+      etcdMembers: (spec.controlPlanes ?? 1) > 1 ? (given.etcdMembers ?? 1) : undefined,
       disable: preferred.disable && [...new Set([...(given.disable ?? []), ...preferred.disable])],
       apiPort: hasSetting(spec, 'apiPort') ? (spec.apiPort ?? host.freePort) : undefined,
       // A copy has the credentials of its source, with which it would control the same clusters.

@@ -103,7 +103,7 @@ async function startAt({ stateDirectory, temporary }: ClusterPlace, options: Clu
     backendOf: openBackend,
     env: process.env,
   };
-  // The manual promises the usual port and three etcd members for a cluster that is not temporary.
+  // The manual promises the usual port for a cluster that is not temporary.
   const profile = temporary
     ? profiles.create
     : { ...profiles.library, ...(fields.apiPort === 0 && { hasAnyPort: true as const }) };

@@ -73,7 +73,8 @@ export function completeRecord(stateDirectory: string, record: StoredRecord): Cl
   if (record.version === 3) return record;
   const hasSandbox = driverTraits[completeSpec(record.spec).driver].isSelfContained;
   const spec = hasSandbox ? withSandboxSettings(stateDirectory, record) : record.spec;
-  const etcdMembers = 'allInOne' in record.spec && record.spec.allInOne === true ? 1 : undefined;
+  const isAllInOne = 'allInOne' in record.spec && record.spec.allInOne === true;
+  const etcdMembers = isAllInOne || spec.quick === true || (spec.controlPlanes ?? 1) > 1 ? 1 : 3;
   return {
     ...record,
     version: 3,
