@@ -1,4 +1,4 @@
-/** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
+/** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `start.ts` changes it. */
 import { advice, coxswain, setting } from '../base/advice.ts';
 import { isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';

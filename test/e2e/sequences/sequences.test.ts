@@ -11,19 +11,20 @@ const shrinkMs = 120_000;
 test.each([
   {
     seed: 1155,
-    isQuick: true,
+    setup: { isQuick: true },
     user: 'an ordinary user',
     kinds: ['change-files', 'checkpoint', 'change-files', 'rollback', 'save-and-restore'],
   },
   {
     seed: 254,
-    isQuick: false,
+    // docs/compatibility.md says that CI runs this version.
+    setup: { isQuick: false, version: '1.36' },
     user: 'the current user',
     kinds: ['change-files', 'checkpoint', 'set-object', 'change-files', 'stop-and-start', 'rollback'],
   },
-])('a cluster of $user matches the model after each step of seed $seed', async ({ seed, isQuick, user, kinds }) => {
+])('a cluster of $user matches the model after each step of seed $seed', async ({ seed, setup, user, kinds }) => {
   const sequence = drawSequence(seed, { length: kinds.length, releases: [] });
-  expect(sequence.setup.isQuick).toBe(isQuick);
+  expect(sequence.setup).toMatchObject(setup);
   expect(sequence.steps.map(({ kind }) => kind)).toEqual(kinds);
 
   await using driver = await CommandDriver.start(user === 'an ordinary user' ? { user: new OrdinaryUser() } : {});
