@@ -157,6 +157,43 @@ function outermost(paths: readonly string[]): readonly string[] {
   return [...distinct].filter((file) => !hasOuter(file));
 }
 
+/** Marks the volumes that have the label, and the paths that the checkpoint has left out. */
+function withExemptions(disk: DiskLayout, excluded: readonly string[], saved?: SavedPaths): Map<string, PathRole> {
+  const roles = withMounts(disk);
+  // A pod that keeps running and mounts all of /var/log does not exempt the directories of other pods in it.
+  for (const each of excluded.filter((file) => !hasInnerRoles(disk.roles, file))) roles.set(each, 'fixed');
+  for (const each of saved?.rest?.skipped ?? []) {
+    if (isRestorable(roleOf(roles, each)) && !hasInnerRoles(disk.roles, each)) roles.set(each, 'fixed');
+  }
+  return roles;
+}
+
+interface VolumeParts {
+  readonly restorable: readonly string[];
+  readonly unrestorable: readonly string[];
+}
+
+/** Divides a path that a pod can write to. `isNamedWhole` makes its shared parts count as mounted by name. */
+async function divideVolume(
+  roles: PathRoles,
+  file: string,
+  isNamedWhole: boolean,
+  restRoot?: string,
+): Promise<VolumeParts> {
+  const restorable: string[] = [];
+  const unrestorable: string[] = [];
+  for (const part of await splitByRole(roles, file, restRoot)) {
+    const role = roleOf(roles, part);
+    const isNamed = part === file || isNamedWhole;
+    if (role === 'data' || (role === 'shared' && isNamed)) {
+      restorable.push(part);
+    } else if (role === 'shared' || role === 'system' || role === 'host' || (role === 'busy' && part === file)) {
+      unrestorable.push(part);
+    }
+  }
+  return { restorable, unrestorable };
+}
+
 /**
  * `volumes` are the paths that volumes name on this node. `saved` is undefined while a checkpoint is being taken. A
  * path that it has no record of is left alone, unless it is a new volume of the default StorageClass.
@@ -167,20 +204,14 @@ export async function findOwnVolumes(
   saved?: SavedPaths,
 ): Promise<OwnVolumes> {
   const claims = await findClaimDirectories(disk, volumes);
-  const mountedRoles = withMounts(disk);
-  const roles = new Map(mountedRoles);
-  const isInRoot = (volume: VolumeDirectory): boolean => disk.roots.some((root) => isAtOrBelow(volume.path, root));
-  const excluded = await resolveAll(volumes.filter(({ isExcluded }) => isExcluded === true));
-  const named = await resolveAll(volumes.filter((volume) => volume.isExcluded !== true && !isInRoot(volume)));
-  // A pod that keeps running and mounts all of /var/log does not exempt the directories of other pods in it.
-  for (const each of excluded.filter((file) => !hasInnerRoles(disk.roles, file))) roles.set(each, 'fixed');
-  for (const each of saved?.rest?.skipped ?? []) {
-    if (isRestorable(roleOf(roles, each)) && !hasInnerRoles(disk.roles, each)) roles.set(each, 'fixed');
-  }
-  const isExcludedClaim = (directory: string): boolean =>
-    volumes.some((volume) => volume.isExcluded === true && isAtOrBelow(volume.path, directory));
-  const isClaimDirectory = (directory: string): boolean => claims.includes(directory) && !isExcludedClaim(directory);
+  const excludedVolumes = volumes.filter(({ isExcluded }) => isExcluded === true);
+  const isClaimDirectory = (directory: string): boolean =>
+    claims.includes(directory) && !excludedVolumes.some((volume) => isAtOrBelow(volume.path, directory));
   const paths = [...claims.paths, ...(saved?.volumes ?? [])].filter(isClaimDirectory);
+
+  const excluded = await resolveAll(excludedVolumes);
+  const mountedRoles = withMounts(disk);
+  const roles = withExemptions(disk, excluded, saved);
   for (const volume of saved?.volumes ?? []) {
     const role = roleOf(mountedRoles, volume);
     if (!isRestorable(role) || hasInnerRoles(disk.roles, volume)) continue;
@@ -188,20 +219,17 @@ export async function findOwnVolumes(
     // The copy of a directory above it lacks this one.
     roles.set(volume, role);
   }
+
+  const isInRoot = (volume: VolumeDirectory): boolean => disk.roots.some((root) => isAtOrBelow(volume.path, root));
+  const named = await resolveAll(volumes.filter((volume) => volume.isExcluded !== true && !isInRoot(volume)));
   const unrestorable: string[] = [];
   for (const file of named.filter((each) => !excluded.includes(each))) {
     if (paths.some((volume) => isAtOrBelow(file, volume)) && roleOf(roles, file) !== 'host') continue;
     const fileRole = roleOf(mountedRoles, file);
     if (saved === undefined && isRestorable(fileRole) && roleOf(roles, file) === 'fixed') roles.set(file, fileRole);
-    for (const part of await splitByRole(roles, file, saved?.rest?.root)) {
-      const role = roleOf(roles, part);
-      const isNamed = part === file || (fileRole === 'shared' && !disk.roles.has(file));
-      if (role === 'data' || (role === 'shared' && isNamed)) {
-        if (saved === undefined || saved.rest !== undefined) paths.push(part);
-      } else if (role === 'shared' || role === 'system' || role === 'host' || (role === 'busy' && part === file)) {
-        unrestorable.push(part);
-      }
-    }
+    const parts = await divideVolume(roles, file, fileRole === 'shared' && !disk.roles.has(file), saved?.rest?.root);
+    if (saved === undefined || saved.rest !== undefined) paths.push(...parts.restorable);
+    unrestorable.push(...parts.unrestorable);
   }
   return { paths: outermost(paths), isClaimDirectory, roles, unrestorable };
 }
