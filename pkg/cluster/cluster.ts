@@ -116,8 +116,8 @@ async function stopPodsWithin(limitMs: number, backend: ClusterBackend, { bundle
 }
 
 /**
- * The cluster in one state directory. The CLI and `startCluster()` work through it. Methods that change the cluster take
- * its lock.
+ * The cluster in one state directory. The CLI and `startCluster()` work through it. Methods that change the cluster
+ * take its lock.
  */
 export class LocalCluster {
   readonly stateDirectory: string;
@@ -266,7 +266,7 @@ export class LocalCluster {
     );
   }
 
-  /** Restores the initial state: the snapshot that the cluster was created from, or an empty cluster. */
+  /** Restores the initial state: the file that the cluster was created from, or an empty cluster. */
   reset({ force = false } = {}): Promise<RunningCluster> {
     return this.locked(() => this.#run('reset', {}, { force }));
   }
@@ -469,7 +469,7 @@ export class LocalCluster {
     });
   }
 
-  /** A snapshot has all nodes, and one Kubernetes version. */
+  /** A save needs all nodes, and one Kubernetes version. */
   async #openForCopy(feature: DriverFeature): Promise<ClusterBackend> {
     const upgradingTo = this.record?.upgradingTo;
     if (upgradingTo !== undefined) {

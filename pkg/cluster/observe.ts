@@ -18,7 +18,7 @@ function savedNodeSize({ nodeCpus, nodeMemory }: ClusterSpec = {}): ClusterSpec 
   return { ...(isQuantity(nodeCpus) && { nodeCpus }), ...(isQuantity(nodeMemory) && { nodeMemory }) };
 }
 
-/** Returns the settings of the snapshot that a request restores, if it restores one. */
+/** Returns the settings of the saved cluster that a request restores, if it restores one. */
 async function observeSnapshot(
   root: string,
   { action, from }: ClusterRequest,

@@ -41,9 +41,9 @@ export interface ClusterRequest
 
 export interface ObservedState extends Pick<ClusterStatus, 'state' | 'holdsApiPort' | 'unrecorded'> {
   readonly host: HostConditions;
-  /** What the request's snapshot determines. For a reset, that is the snapshot that the cluster was created from. */
+  /** What the request's saved cluster determines. For a reset, that is the file that the cluster was created from. */
   readonly saved?: ClusterSpec | undefined;
-  /** The settings of the cluster from which that snapshot was saved, as far as it has recorded them. */
+  /** The settings of the cluster from which that file was saved, as far as it has recorded them. */
   readonly savedSettings?: ClusterSpec | undefined;
   /** The hash of this build's sources. */
   readonly build?: string | undefined;
@@ -122,7 +122,7 @@ function newRecord(
     inherited,
     earlier,
     changes,
-    // The nodes of a snapshot boot with its version, and are upgraded afterward. Only workers can be added.
+    // The nodes of a saved cluster boot with its version, and are upgraded afterward. Only workers can be added.
     { ...saved, workers: saved && (changes.workers ?? earlier.workers ?? saved.workers) },
     unfinished === undefined ? {} : settledSettings(unfinished.spec),
     { apiPort: holdsApiPort === true ? earlier.apiPort : undefined },
@@ -157,7 +157,7 @@ function changedRecord(record: ClusterRecord, { changes }: ClusterRequest, obser
   };
 }
 
-/** The nodes return to those of the snapshot. Without one, their disks are empty, and get the wanted version. */
+/** The nodes return to those of the saved cluster. Without one, their disks are empty, and get the wanted version. */
 function recordAfterReset(record: ClusterRecord, changes: ClusterSpec, { saved }: ObservedState): ClusterRecord {
   const spec = withChanges(record.spec, {
     workers: changes.workers ?? saved?.workers,
@@ -217,7 +217,7 @@ function rejectFixedSettings(changes: ClusterSpec, present: CompleteSpec): void 
   );
 }
 
-/** The cluster keeps its version, unless the snapshot may have data that needs a later one. */
+/** The cluster keeps its version, unless the saved cluster may have data that needs a later one. */
 function versionAfterReset(
   record: ClusterRecord | undefined,
   { changes }: ClusterRequest,

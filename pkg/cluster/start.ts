@@ -111,7 +111,7 @@ async function changeVersion(run: PlanRun, { versions }: StartedCluster): Promis
   const { plan, request, backend } = run;
   const { kubernetesVersion = plan.spec.kubernetesVersion, upgradingTo } = versions;
   if (plan.version === undefined) return;
-  // A reset keeps the later version of a snapshot. The plan has not seen one that is in a container.
+  // A reset keeps the later version of a saved cluster. The plan has not seen one that is in a container.
   if (request.changes.kubernetesVersion === undefined && isAtLeast(kubernetesVersion, plan.version)) return;
   if (plan.version !== kubernetesVersion || upgradingTo !== undefined) await backend.upgrade(plan.version);
 }

@@ -310,7 +310,7 @@ function removableImages(listed: readonly ListedImage[], reference: string): rea
   throw new ClusterError('bad-file', `${reference} is a built-in image, which cannot be removed`, fix);
 }
 
-/** Such a pod could not restart its container, and a snapshot of the cluster would lack its image. */
+/** Such a pod could not restart its container, and a saved cluster would lack its image. */
 function rejectUsedImages(images: readonly ListedImage[], users: readonly ImageUser[]): void {
   for (const { name } of images) {
     const user = users.find(({ image, isActivePod }) => isActivePod && fullImageName(image) === name);

@@ -19,7 +19,7 @@ interface SavedNode {
 
 export interface ClusterManifest extends ManifestHeader {
   readonly format: 'coxswain-cluster';
-  /** Identifies this snapshot. */
+  /** Identifies this save. */
   readonly id: string;
   readonly savedAt: string;
   readonly compression: Compression;

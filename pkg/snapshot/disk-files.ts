@@ -1,4 +1,4 @@
-/** Copies single files out of the node disks of a cluster snapshot, without root and without GNU tar. */
+/** Copies single files out of the node disks of a saved cluster, without root and without GNU tar. */
 import { mkdir, open } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';

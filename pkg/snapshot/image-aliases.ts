@@ -7,8 +7,8 @@ export interface Alias {
 }
 
 /**
- * Maps the image names in a snapshot to the images that this release builds. The tags of the cluster's own components
- * end with the release, as in v1.38.0-7b74a416f0.
+ * Maps the image names in a saved cluster to the images that this release builds. The tags of the cluster's own
+ * components end with the release, as in v1.38.0-7b74a416f0.
  */
 export function imageAliases(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
   const parts = (name: string): readonly [repository: string, version: string] => {

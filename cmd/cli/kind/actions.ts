@@ -60,7 +60,7 @@ function nodesOf(clusters: Clusters, name: string): readonly string[] {
   return plannedNodes(clusters.open(name).spec).map((node) => kindHostname(name, node.name));
 }
 
-/** Throws unless the nodes of a snapshot have the names that they would get in this cluster. */
+/** Throws unless the nodes of a saved cluster have the names that they would get in this cluster. */
 async function requireKindSnapshot(file: string, name: string): Promise<void> {
   const { nodes } = await readManifest(file);
   if (nodes.some((node) => node.hostname !== kindHostname(name, node.name)))

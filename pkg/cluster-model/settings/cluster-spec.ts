@@ -39,7 +39,7 @@ export type SettingFields = {
 export interface ClusterConfig {
   readonly name?: string | undefined;
   readonly spec: ClusterSpec;
-  /** A snapshot to restore. */
+  /** A saved cluster to restore. */
   readonly from?: string | undefined;
   readonly kubeconfig?: string | undefined;
   /** Directories that `spec` mounts and that do not exist yet. */
@@ -186,7 +186,9 @@ function agreesWithSnapshot(name: SettingName, spec: ClusterSpec, saved: Cluster
   return isDeepStrictEqual(spec[name], saved[name]);
 }
 
-/** Returns `spec` without the settings that a saved cluster determines. Throws unless `saved` shows that it has them. */
+/**
+ * Returns `spec` without the settings that a saved cluster determines. Throws unless `saved` shows that it has them.
+ */
 export function withoutSavedSettings(spec: ClusterSpec, saved: ClusterSpec): ClusterSpec {
   const other = settingRows.find(
     ({ name, isSaved }) => isSaved && spec[name] !== undefined && !agreesWithSnapshot(name, spec, saved),

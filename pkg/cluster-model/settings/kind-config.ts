@@ -165,7 +165,7 @@ function versionOfNodes(nodes: readonly KindNode[]): KubernetesVersion | undefin
   return [...versions][0];
 }
 
-/** A kind file always implies a node, so a single one says nothing about those of a snapshot. */
+/** A kind file always implies a node, so a single one says nothing about those of a saved cluster. */
 function besideSnapshot(spec: ClusterSpec): ClusterSpec {
   const isImplied = spec.controlPlanes === 1 && spec.workers === 0;
   return isImplied ? { ...spec, controlPlanes: undefined, workers: undefined } : spec;

@@ -1,4 +1,6 @@
-/** Converts between the settings of a quick cluster and the flags of `coxswain single-node`, which snapshots store. */
+/**
+ * Converts between the settings of a quick cluster and the flags of `coxswain single-node`, which saved clusters store.
+ */
 import { attempt } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { findKubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';

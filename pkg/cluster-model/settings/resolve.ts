@@ -28,7 +28,9 @@ export interface HostConditions {
 /** The driver for a cluster that names none, without checking the host. */
 const platformDriver: DriverName = process.platform === 'linux' ? 'namespaces' : 'docker';
 
-/** Adds the defaults. Records of version 1 omit them, so a changed default needs its former value in their migration. */
+/**
+ * Adds the defaults. Records of version 1 omit them, so a changed default needs its former value in their migration.
+ */
 export function completeSpec(given: ClusterSpec): CompleteSpec {
   const spec = withConstantDefaults(given) as CompleteSpec;
   const computed: ClusterSpec = {
@@ -54,7 +56,7 @@ export function plannedNodes(given: ClusterSpec): readonly NodeSpec[] {
 
 /**
  * Returns the settings of a new cluster: those that are given, and else those of the profile, of the host and the
- * defaults. The profile has no say in what the snapshot of a restored cluster determines.
+ * defaults. The profile has no say in what the file of a restored cluster determines.
  */
 export function resolveSpec(
   request: ClusterSpec,

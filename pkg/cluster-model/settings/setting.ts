@@ -51,7 +51,7 @@ export interface Setting<Value = unknown, Field = unknown, Name extends string |
   readonly isIgnorable?: true;
   /** Whether a quick cluster accepts another value than the default. */
   readonly withQuick: boolean;
-  /** Whether a snapshot determines it, so that it cannot be combined with --from. */
+  /** Whether a saved cluster determines it, so that it cannot be combined with --from. */
   readonly isSaved: boolean;
   /** Whether `coxswain start` can change it. */
   readonly isChangeable: boolean;

@@ -14,7 +14,7 @@ function readManifest(file: string): string | undefined {
 
 /**
  * Returns the ranges of the control plane that kubeadm has installed on the disk of `node`, if it has. That disk may
- * come from a snapshot, and a user can run kubeadm again with other ranges than the cluster's settings.
+ * come from a saved cluster, and a user can run kubeadm again with other ranges than the cluster's settings.
  */
 export function kubeadmRanges(root: string, node: string): ClusterRanges | undefined {
   const manifest = readManifest(pathOnDisk(nodeDirectory(root, node), manifestFile));

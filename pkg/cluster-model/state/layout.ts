@@ -83,9 +83,9 @@ export const sandboxFiles = {
   /** The flags of `coxswain single-node`. Only a quick cluster has them. */
   quickFlags: new StoredFile('quick.json', listFormat<string>(), { fix: restoreOrDelete }),
   runtime: new StoredFile('runtime', formats.runtimeFormat),
-  /** The snapshot that the cluster was restored from. */
+  /** The saved cluster that this one was restored from. */
   saved: new StoredPath('saved'),
-  /** The snapshot that a save or a fork is writing. */
+  /** The file that a save or a fork is writing. */
   saving: new StoredPath('saving'),
   /** The builds that have lost their tags, but that pods still need. */
   replacedImages: new StoredPath('replaced-images'),

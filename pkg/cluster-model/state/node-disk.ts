@@ -1,6 +1,6 @@
 /**
- * The layout of a node's disk, which is a directory of the host. Snapshots contain these paths, so they cannot change.
- * Other modules name a file as the node sees it, and call `pathOnDisk`.
+ * The layout of a node's disk, which is a directory of the host. Saved clusters contain these paths, so they cannot
+ * change. Other modules name a file as the node sees it, and call `pathOnDisk`.
  */
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -63,7 +63,7 @@ const checkpointsName = 'coxswain-checkpoints';
 export const checkpointPaths = {
   objects: `/var/lib/${checkpointsName}/objects`,
   volumes: `/var/lib/${checkpointsName}/volumes`,
-  /** For the snapshots of a quick cluster's control API. */
+  /** For the checkpoints of a quick cluster's control API. */
   snapshotObjects: `/var/lib/${checkpointsName}/snapshot-objects`,
   snapshotVolumes: `/var/lib/${checkpointsName}/snapshot-volumes`,
 } as const;
@@ -105,7 +105,7 @@ const usedByHost: readonly RegExp[] = [
   /^var-lib\/((containerd|docker)(\.images)?|cni|root|kubelet(\/(config\.yaml|saved-at))?)$/,
   /^var-log\/pods$/,
 ];
-/** Snapshots omit the runtime's data, but a later save reads images from it. */
+/** Saved clusters omit the runtime's data, but a later save reads images from it. */
 const runtimeData = /^var-lib\/(containerd|docker)\//;
 
 /** Reports whether the host uses this path, which is relative to a disk, to boot the node. */
@@ -118,7 +118,10 @@ export function hasEntriesUsedAtBoot(directory: string): boolean {
   return /^($|etc|cni|disk|var-log$|var-lib(\/kubelet)?$)/.test(directory);
 }
 
-/** Reports whether the host uses this path below `sandbox/nodes`. A snapshot may have only a file or directory there. */
+/**
+ * Reports whether the host uses this path below `sandbox/nodes`. A saved cluster may have only a file or directory
+ * there.
+ */
 export function isUsedByHost(file: string): boolean {
   const entry = file.split('/').slice(1).join('/');
   return runtimeData.test(entry) || isUsedAtBoot(entry);

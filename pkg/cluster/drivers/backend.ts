@@ -37,7 +37,7 @@ export interface BackendContext {
   readonly stateDirectory: string;
   readonly spec: CompleteSpec;
   readonly host: ClusterHost;
-  /** Applies to the disks of a snapshot, after they are unpacked. */
+  /** Applies to the disks of a saved cluster, after they are unpacked. */
   readonly migrateDisks: MigrateDisks;
   /** The versions in the cluster's record. They are the only part that changes in the middle of an operation. */
   readonly versions: { read(): Versions; write(versions: Versions): Promise<void> };
@@ -64,7 +64,7 @@ export interface StartRequest {
   readonly changes: ClusterSpec;
   /** The settings that the record will have. */
   readonly recorded: CompleteSpec;
-  /** The snapshot to restore. */
+  /** The saved cluster to restore. */
   readonly from?: string | undefined;
   /** The running cluster that a fork copies. It has the same back end. */
   readonly source?: ClusterBackend | undefined;
@@ -79,7 +79,7 @@ export interface StartRequest {
 }
 
 export interface StartedCluster extends Pick<ClusterStatus, 'nodes' | 'dashboardUrl'> {
-  /** The settings to record, because only a snapshot's disks had them, or the back end could not change them. */
+  /** The settings to record, because only a saved cluster's disks had them, or the back end could not change them. */
   readonly actual: ClusterSpec;
   readonly versions: Versions;
   /** The workloads that were ready before, and did not recover. The cluster is running nonetheless. */
@@ -106,7 +106,7 @@ export interface ClusterBackend {
   require(feature: DriverFeature): void;
   /** Throws if the nodes cannot have the settings, before anything is stopped. Returns warnings. */
   check(): Promise<readonly Advice[]>;
-  /** Throws if a snapshot would lose data with this Kubernetes version, before anything is created. */
+  /** Throws if a saved cluster would lose data with this Kubernetes version, before anything is created. */
   checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
   /** Makes the nodes' disks ready for the plan. This and the next two methods are steps of a start, in start.ts. */
   provideDisks?(request: StartRequest): Promise<void>;

@@ -29,13 +29,13 @@ import { temporaryClusterName } from '../temporary/temporary-name.ts';
 
 /**
  * Options for `startCluster()`: the fields of a config file, as described in docs/reference/configuration.md, and those
- * below. Relative paths are resolved against the working directory. `apiPort` defaults to 6443 for a cluster that is not
- * temporary, and 0 selects a free port.
+ * below. Relative paths are resolved against the working directory. `apiPort` defaults to 6443 for a cluster that is
+ * not temporary, and 0 selects a free port.
  */
 export interface ClusterOptions extends SettingFields {
   /**
-   * Creates a new cluster that belongs to this process. It has its own directory and a free port, and it is deleted when
-   * the process ends, even by SIGKILL. Its other defaults are those of `coxswain create`. Default: true, unless
+   * Creates a new cluster that belongs to this process. It has its own directory and a free port, and it is deleted
+   * when the process ends, even by SIGKILL. Its other defaults are those of `coxswain create`. Default: true, unless
    * `stateDirectory` is set.
    */
   readonly temporary?: boolean;
@@ -44,7 +44,7 @@ export interface ClusterOptions extends SettingFields {
    * temporary cluster gets a new subdirectory, by default next to your named clusters.
    */
   readonly stateDirectory?: string;
-  /** A snapshot from `coxswain save` to restore, with its objects, pods and volumes. */
+  /** A file of `coxswain save` to restore, with its objects, pods and volumes. */
   readonly from?: string;
   /** Receives a line for each startup phase, with its duration. Warnings also go to `process.emitWarning`. */
   readonly onProgress?: (text: string) => void;

@@ -1,7 +1,7 @@
 /**
  * A mount can put the volumes of the default StorageClass into a directory of the host. A fork that had this mount too
  * would write to its source's volumes, and delete them. So it gets a copy on its nodes' disks instead, and so does
- * a snapshot, which would otherwise lack them.
+ * a saved cluster, which would otherwise lack them.
  */
 import { lstatSync } from 'node:fs';
 import path from 'node:path';

@@ -60,9 +60,9 @@ export interface SavedImages {
 }
 
 /**
- * Returns the images for a snapshot: those that the user has loaded or restored, and those that the nodes have pulled.
- * A restored pod gets the current build of its tag, so a replaced build is included only if `users` name its digest or
- * ID. Without `users`, they all are.
+ * Returns the images for a saved cluster: those that the user has loaded or restored, and those that the nodes have
+ * pulled. A restored pod gets the current build of its tag, so a replaced build is included only if `users` name its
+ * digest or ID. Without `users`, they all are.
  */
 export function imagesToSave(
   places: ImagePlaces,

@@ -50,7 +50,7 @@ function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
   });
 }
 
-/** Reads the manifest of a cluster snapshot. Throws unless this release can restore the file on this host. */
+/** Reads the manifest of a saved cluster. Throws unless this release can restore the file on this host. */
 export function readManifest(file: string): Promise<ClusterManifest> {
   return withClusterErrors(async () => {
     const { manifest } = await openSavedFile(file, 'cluster');
@@ -60,8 +60,8 @@ export function readManifest(file: string): Promise<ClusterManifest> {
 }
 
 /**
- * Throws if a snapshot would lose data with this Kubernetes version, before any node is created. A short-lived control
- * plane opens the file, so that the commands that manage clusters need not load the API server.
+ * Throws if a saved cluster would lose data with this Kubernetes version, before any node is created. A short-lived
+ * control plane opens the file, so that the commands that manage clusters need not load the API server.
  */
 export async function checkSavedVersion(file: string, version: KubernetesVersion, bundle: string): Promise<void> {
   const { kubernetesVersion: saved } = await readManifest(file);
@@ -81,7 +81,7 @@ export async function checkSavedVersion(file: string, version: KubernetesVersion
   );
 }
 
-/** Returns the manifest of the snapshot that a cluster was restored from, if it was. */
+/** Returns the manifest of the file that a cluster was restored from, if it was. */
 export async function openedManifest(root: string): Promise<ClusterManifest | undefined> {
   const file = path.join(sandboxFiles.saved.pathIn(root), 'manifest.json');
   if (!pathExists(file)) return undefined;
@@ -89,8 +89,8 @@ export async function openedManifest(root: string): Promise<ClusterManifest | un
 }
 
 /**
- * Creates stopped nodes from a snapshot; `up` boots them. Returns false, and keeps all changes, if the cluster was
- * already restored from that snapshot. An interrupted restore starts over.
+ * Creates stopped nodes from a saved cluster; `up` boots them. Returns false, and keeps all changes, if the cluster was
+ * already restored from that file. An interrupted restore starts over.
  */
 export async function openCluster(
   file: string,
@@ -146,7 +146,7 @@ async function openSnapshot(
 
 /**
  * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. The nodes
- * of a cluster that was not restored from a snapshot get disks with only the CA, and the result is false.
+ * of a cluster that was not restored from a saved cluster get disks with only the CA, and the result is false.
  */
 export async function resetDisks(
   root: string,
@@ -201,7 +201,7 @@ async function unpack({ name, manifest, provide, migrate }: Snapshot, root: stri
     await adoptSavedImages(imagePlaces(path.dirname(root)));
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
-    // A new cluster in this directory must not mistake this snapshot for its initial state.
+    // A new cluster in this directory must not mistake this file for its initial state.
     await removePath(saved);
     throw err;
   }
@@ -216,7 +216,7 @@ async function unpack({ name, manifest, provide, migrate }: Snapshot, root: stri
 const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
   2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
 
-/** Extracts the disks of the cluster's snapshot to `nodes.new`. `origin` is the name to use in errors. */
+/** Extracts the disks of the saved cluster to `nodes.new`. `origin` is the name to use in errors. */
 async function unpackDisks(
   root: string,
   manifest: ClusterManifest,

@@ -29,7 +29,7 @@ export interface ClusterCopy {
   readonly pausedMs: number;
 }
 
-/** The settings of a running cluster that its snapshot depends on. */
+/** The settings of a running cluster that its saved file depends on. */
 export interface SavedSettings {
   readonly kubernetesVersion: KubernetesVersion;
   readonly fastTimers?: boolean;

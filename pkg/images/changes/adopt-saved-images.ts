@@ -13,8 +13,8 @@ import { keepReplacedBuild } from '../retention/replaced-builds.ts';
 import { removeUnusedFiles, setLoadedImages } from './set-loaded-images.ts';
 
 /**
- * Gives a cluster the images of its snapshot, at a restore or a reset, while no node is running. Loaded images stay
- * unless the snapshot has another image under their name.
+ * Gives a cluster the images of its saved file, at a restore or a reset, while no node is running. Loaded images stay
+ * unless the file has another image under their name.
  */
 export async function adoptSavedImages(places: ImagePlaces): Promise<void> {
   await rm(droppedNamesFile(places.saved), { force: true });

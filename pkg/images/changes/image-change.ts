@@ -35,7 +35,7 @@ import { holdBlobs, journalName } from './work-directory.ts';
 interface NamesState {
   /** The loaded images among them. */
   readonly loaded: readonly LayoutImage[];
-  /** All names of the cluster's snapshot that no longer count. */
+  /** All names of the saved cluster that no longer count. */
   readonly dropped: readonly string[];
   /** What the nodes had before a change or at a checkpoint. Only a reversal or a rollback has it as its goal. */
   readonly onNodes?: readonly NodeName[];
@@ -63,7 +63,7 @@ export function storesWithWork(places: ImagePlaces, work: string): BlobStores {
   return clusterBlobStores(places, new OciLayout(work).blobs);
 }
 
-/** A snapshot also has each image under its digest. That name goes with the last tag of its repository. */
+/** A saved cluster also has each image under its digest. That name goes with the last tag of its repository. */
 function savedNamesToDrop(saved: string, names: readonly string[]): readonly string[] {
   const images = savedImages(saved);
   const digestNamesOf = (rows: readonly LayoutImage[]): readonly string[] =>
@@ -73,7 +73,9 @@ function savedNamesToDrop(saved: string, names: readonly string[]): readonly str
   return [...changed.map(imageName), ...digestNamesOf(changed).filter((name) => !stillTagged.has(name))];
 }
 
-/** Returns the images that have one of the names, and those of the same repositories that have lost their tags before. */
+/**
+ * Returns the images that have one of the names, and those of the same repositories that have lost their tags before.
+ */
 function buildsUnderNames(images: readonly NodeImage[], names: readonly string[]): readonly ReplacedBuild[] {
   const repositories = new Set(names.map(withoutTag));
   // Docker puts the address of the cluster's registry before the repository.
@@ -149,8 +151,8 @@ function reversed({ names, before, after }: Journal, stores: BlobStores): Journa
 }
 
 /**
- * Makes `rows` the loaded images under `names`, and removes whatever else the user has under those names. `work` has the
- * blobs of the rows. The caller holds the layout's lock. Returns the nodes' images as they were before.
+ * Makes `rows` the loaded images under `names`, and removes whatever else the user has under those names. `work` has
+ * the blobs of the rows. The caller holds the layout's lock. Returns the nodes' images as they were before.
  */
 export async function changeImages(
   context: ChangeContext,

@@ -43,7 +43,7 @@ export interface TemplateOptions {
   readonly places: ImagePlaces;
   /** The containerd root with the built-in images, the layout that has them, and their hash. */
   readonly base: Readonly<Record<'root' | 'layout' | 'digest', string>>;
-  /** The names by which the nodes' disks know the built-in images. Default: those of the cluster's snapshot. */
+  /** The names by which the nodes' disks know the built-in images. Default: those of the saved cluster. */
   readonly builtInNames?: readonly string[] | undefined;
   readonly runningNodes: () => readonly RuntimeAddress[];
   readonly progress: (detail: string) => void;

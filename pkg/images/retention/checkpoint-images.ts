@@ -32,7 +32,7 @@ export type ImagesByNode = Readonly<Record<string, readonly Omit<NodeImage, 'byt
 /** What all image names of a cluster mean. */
 export interface ImageNames {
   readonly loaded: readonly LayoutImage[];
-  /** The names of the cluster's snapshot that no longer count. */
+  /** The names of the saved cluster that no longer count. */
   readonly dropped: readonly string[];
   readonly onNodes: ImagesByNode;
   /** The tags of the local registry. */

@@ -45,7 +45,7 @@ export interface StagedImage {
   readonly indexes: readonly Descriptor[];
   /** Whether the build engine has pulled it from the registry in its name. */
   readonly isPulled?: boolean;
-  /** For an image of a snapshot: what its registry had when it first came into a cluster. */
+  /** For an image of a saved cluster: what its registry had when it first came into a cluster. */
   readonly registryDigest?: string | undefined;
 }
 

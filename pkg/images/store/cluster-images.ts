@@ -1,6 +1,6 @@
 /**
  * Which images a cluster has, apart from those that its nodes have pulled. A loaded image takes precedence over one
- * from the snapshot that the cluster was restored from, and that one over a built-in image.
+ * from the file that the cluster was restored from, and that one over a built-in image.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -21,7 +21,7 @@ import {
 export interface ImagePlaces {
   /** The OCI layout of the built-in and loaded images. */
   readonly layout: string;
-  /** The OCI layout of the snapshot that the cluster was restored from. It never changes, because a reset needs it. */
+  /** The OCI layout of the file that the cluster was restored from. It never changes, because a reset needs it. */
   readonly saved: string;
   /** Has a directory for each build that has lost its tag, but that a pod still needs. */
   readonly replaced: string;
@@ -53,7 +53,7 @@ export function imagesIfPresent(layout: string): readonly LayoutImage[] {
   return attempt(() => layoutImages(layout), 'ENOENT', 'ENOTDIR') ?? [];
 }
 
-/** Lists the names of a snapshot's images that were removed or replaced after the restore. */
+/** Lists the names of a saved cluster's images that were removed or replaced after the restore. */
 export const droppedNamesFile = (saved: string): string => path.join(saved, 'dropped');
 
 export function droppedNames(saved: string): readonly string[] {
@@ -61,7 +61,7 @@ export function droppedNames(saved: string): readonly string[] {
   return existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];
 }
 
-/** Returns the images of a snapshot that the restored cluster still has. */
+/** Returns the images of a saved cluster that the restored cluster still has. */
 export function savedImages(saved: string): readonly LayoutImage[] {
   const dropped = new Set(droppedNames(saved));
   return imagesIfPresent(saved).filter(

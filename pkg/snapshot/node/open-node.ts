@@ -55,7 +55,7 @@ export async function readState(
   return { keys: JSON.parse(keys.toString()) as SavedKeys, state: unpackObjects(objects, nowMs, true, features) };
 }
 
-/** Reads the manifest of a snapshot. Throws OptionError if this host cannot restore the file. */
+/** Reads the manifest of a saved cluster. Throws OptionError if this host cannot restore the file. */
 export async function openNodeFile(name: string): Promise<NodeFile> {
   try {
     const file = await openSavedFile(name, 'node');
@@ -66,7 +66,7 @@ export async function openNodeFile(name: string): Promise<NodeFile> {
   }
 }
 
-/** Reads a snapshot except for its volumes and images. Throws if it cannot be restored on this node. */
+/** Reads a saved cluster except for its volumes and images. Throws if it cannot be restored on this node. */
 export async function openNode(name: string, target: RestoreTarget): Promise<OpenedNode> {
   const { node, clock, logger } = target;
   const file = await openNodeFile(name);

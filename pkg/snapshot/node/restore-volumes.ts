@@ -16,8 +16,8 @@ function hasContent(entry: string): Promise<boolean> {
 }
 
 /**
- * Extracts a snapshot's volumes into the node's file system at `root`. A mount that has files belongs to the user, and
- * stays as it is. Only the file systems that lead to the kubelet's directory are the node's own.
+ * Extracts a saved cluster's volumes into the node's file system at `root`. A mount that has files belongs to the user,
+ * and stays as it is. Only the file systems that lead to the kubelet's directory are the node's own.
  */
 export async function restoreVolumes(
   archive: AsyncIterable<Buffer>,

@@ -172,7 +172,7 @@ export class DockerBackend implements ClusterBackend {
     if (notice !== undefined) this.#context.host.progress.note(notice);
   }
 
-  /** Starts the container, and gives it the snapshot. */
+  /** Starts the container, and gives it the saved cluster. */
   async provideDisks({ from, source }: StartRequest): Promise<void> {
     const { host } = this.#context;
     const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));
@@ -210,7 +210,7 @@ export class DockerBackend implements ClusterBackend {
     const connection = withServer(kubeconfig, apiServer);
     await saveConnection(stateDirectory, connection, this.#context.host.print);
     await this.objects.forwarder.publish(connection, nodes);
-    // A reset returns to the nodes of a snapshot, which only the container has.
+    // A reset returns to the nodes of a saved cluster, which only the container has.
     const actual = { ...specOfNodes(nodes), apiPort };
     return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };
   }

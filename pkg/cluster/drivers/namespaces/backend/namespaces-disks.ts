@@ -18,7 +18,7 @@ import { copyIntoFork, restoreCluster } from './snapshots.ts';
 export interface ProvidedDisks {
   /** Whether the disks refer to images that the state directory has, which must then stay as they are. */
   readonly hasImages: boolean;
-  /** The settings that only the disks of a snapshot have. */
+  /** The settings that only the disks of a saved cluster have. */
   readonly settings: ClusterSpec;
 }
 
@@ -28,7 +28,7 @@ async function restore(cluster: NamespacesOptions, context: BackendContext, file
     host.print(`The cluster was already restored from ${file}; keeping its changes`);
   }
   const settings = specOfRanges(cluster.driver.ranges);
-  // The snapshot's pod range, which its manifest lacks, may be too small for more workers.
+  // The saved cluster's pod range, which its manifest lacks, may be too small for more workers.
   const { nodes } = must(await openedManifest(sandboxOf(stateDirectory)), 'the cluster has been restored');
   const restored = withChanges(spec, settings);
   checkConflicts(restored, { ...restored, workers: specOfNodes(nodes).workers });

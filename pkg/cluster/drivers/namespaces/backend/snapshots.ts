@@ -73,7 +73,7 @@ export function copyIntoFork(source: NamespacesOptions, target: NamespacesOption
   });
 }
 
-/** Creates stopped nodes from a snapshot. Returns false if the cluster was already restored from that snapshot. */
+/** Creates stopped nodes from a saved cluster. Returns false if the cluster was already restored from that file. */
 export async function restoreCluster(
   cluster: NamespacesOptions,
   file: string,

@@ -143,7 +143,7 @@ export class LocalImages implements SavedNodeImages {
     return loaded.map(({ name }) => name);
   }
 
-  /** The new names count as built in, so a later snapshot lists them without their content. */
+  /** The new names count as built in, so a later save lists them without their content. */
   async addAliases(aliases: readonly Alias[]): Promise<void> {
     if (aliases.length === 0) return;
     await this.openLayout();

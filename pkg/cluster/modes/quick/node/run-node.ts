@@ -59,7 +59,7 @@ export interface FirstNodeOptions extends NodeSettings {
   readonly controlAddress: number | string;
   /** Persists the objects and keys between starts. */
   readonly stateFile: string | undefined;
-  /** A snapshot to restore. It is only the first state: `stateFile` takes precedence once it exists. */
+  /** A saved cluster to restore. It is only the first state: `stateFile` takes precedence once it exists. */
   readonly from: string | undefined;
   readonly tlsSans: readonly string[];
   readonly balancerAddresses: string | undefined;
