@@ -10,7 +10,7 @@ import {
   readySandbox,
   type RuntimeContainer,
 } from '../pod/runtime-state.ts';
-import { readRootId } from '../runtime/user-namespaces.ts';
+import { readRootId } from '../contracts/user-namespace-file.ts';
 import { describeSleepers, listProcesses } from './container-processes.ts';
 import { findContainerDirectories, findMemoryDirectories, podDirectory } from './pod-directories.ts';
 import {

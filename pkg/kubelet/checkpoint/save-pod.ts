@@ -6,7 +6,7 @@ import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { entriesIn, exists } from '../contracts/directory-entries.ts';
 import { shmMode } from '../contracts/sandbox-files.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
-import { readRootId } from '../runtime/user-namespaces.ts';
+import { readRootId } from '../contracts/user-namespace-file.ts';
 import { packDirectory } from './archives.ts';
 import {
   findContainerDirectories,

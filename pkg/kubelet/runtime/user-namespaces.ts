@@ -6,7 +6,8 @@ import type { UserNamespace } from '../../generated/grpc/cri.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';
-import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
+import { writeStateFile } from '../contracts/state-file.ts';
+import { type Mappings, mappingsPath, readMappings } from '../contracts/user-namespace-file.ts';
 import { assertUsable, type IdRange } from './id-ranges.ts';
 
 export interface UserNamespacesDeps {
@@ -24,29 +25,7 @@ export interface UserNamespacesDeps {
   readonly formerFirstId?: (uid: string) => number | undefined;
 }
 
-interface Mapping {
-  readonly hostId: number;
-  readonly containerId: number;
-  readonly length: number;
-}
-
-/** The content of upstream's file `userns`. */
-interface Mappings {
-  readonly uidMappings: readonly Mapping[];
-  readonly gidMappings: readonly Mapping[];
-}
-
-const fileName = 'userns';
 const hostUsers: UserNamespace = { mode: 'NODE' };
-
-/** Returns the node's ID for the root user of the pod with this directory, if the pod has a user namespace. */
-export async function readRootId(podDirectory: string): Promise<number | undefined> {
-  return (await readMappings(podDirectory))?.uidMappings[0]?.hostId;
-}
-
-async function readMappings(podDirectory: string): Promise<Mappings | undefined> {
-  return (await readStateFile(path.join(podDirectory, fileName))) as Mappings | undefined;
-}
 
 /**
  * Allocates a unique range of host IDs to each pod with `hostUsers: false`, so that root in the pod is unprivileged on
@@ -161,7 +140,7 @@ export class UserNamespaces {
     const directory = path.join(podsDir, uid);
     try {
       await mkdir(directory, { recursive: true, mode: 0o750 });
-      await writeStateFile(path.join(directory, fileName), { uidMappings: mappings, gidMappings: mappings });
+      await writeStateFile(mappingsPath(directory), { uidMappings: mappings, gidMappings: mappings });
     } catch (err) {
       this.#firstIds.delete(uid);
       throw err;
