@@ -13,9 +13,13 @@ import { sandboxOf } from '../cluster-model/state/layout.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
 import { bundleRelease } from '../rootfs/bundle-files.ts';
 
-/** The saved nodes have their size in their kubelets' flags. New workers need it too. */
-function savedNodeSize({ nodeCpus, nodeMemory }: ClusterSpec = {}): ClusterSpec {
-  return { ...(isQuantity(nodeCpus) && { nodeCpus }), ...(isQuantity(nodeMemory) && { nodeMemory }) };
+/** The saved nodes have these in their kubelets' flags. New workers and the builder need them too. */
+function savedKubeletSettings({ nodeCpus, nodeMemory, substituteRoot }: ClusterSpec = {}): ClusterSpec {
+  return {
+    ...(isQuantity(nodeCpus) && { nodeCpus }),
+    ...(isQuantity(nodeMemory) && { nodeMemory }),
+    ...(substituteRoot === true && { substituteRoot }),
+  };
 }
 
 /** Returns the settings of the saved cluster that a request restores, if it restores one. */
@@ -26,7 +30,7 @@ async function observeSnapshot(
   const manifest = action === 'reset' ? await openedManifest(root) : from && (await readManifest(from));
   if (!manifest) return {};
   const { nodes, quick, fastTimers, settings, kubernetesVersion } = manifest;
-  const ofKubeadm = { quick: false, fastTimers, ...savedNodeSize(settings) };
+  const ofKubeadm = { quick: false, fastTimers, ...savedKubeletSettings(settings) };
   const ofProcess = quick === undefined ? ofKubeadm : specOfQuickFlags(quick, from ?? root);
   const saved: ClusterSpec = { kubernetesVersion, runtime: 'containerd', ...specOfNodes(nodes), ...ofProcess };
   return { saved: withStrictSettings(saved), savedSettings: settings && withStrictSettings(settings) };
