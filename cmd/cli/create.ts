@@ -41,7 +41,7 @@ export function readRequest(
   const file = line.text('config');
   const from = pathFlag(line, 'from');
   const preset = line.text('preset');
-  const options = { hasSnapshot: from !== undefined, hasVersion: line.text('kubernetes-version') !== undefined };
+  const options = { isRestored: from !== undefined, hasVersion: line.text('kubernetes-version') !== undefined };
   const config = file === undefined ? undefined : readConfigFile(file, options);
   const spec = specOfFlags(line, process.cwd(), config?.spec);
   for (const warning of config?.warnings ?? []) session.warn(warning);

@@ -7,7 +7,7 @@ import type { CommandLine } from './command-line.ts';
 import { onInterruption } from './interruption.ts';
 import type { Session } from './session.ts';
 import { specOfFlags, pathFlag } from './spec-of-flags.ts';
-import { discardSave } from '../../pkg/cluster/drivers/namespaces/backend/snapshots.ts';
+import { discardSave } from '../../pkg/cluster/drivers/namespaces/backend/saved-clusters.ts';
 import type { Clusters } from '../../pkg/cluster/clusters.ts';
 import { clusterTitle, defaultName, type ClusterLocation } from '../../pkg/cluster/directories.ts';
 import { selectCluster as select } from '../../pkg/cluster/select.ts';

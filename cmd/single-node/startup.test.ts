@@ -101,8 +101,8 @@ replaceParts({
   },
   'cluster/modes/quick/container/prepare-container': { prepareContainer: {} },
   'host-network/forwarding/forward-services': { ServiceForwarder: {} },
-  'cluster/modes/quick/node/snapshot-store': {
-    SnapshotStore: { agent: { name: 'checkpoint agent' }, discardFormer: recordingPart('discard former snapshots') },
+  'cluster/modes/quick/node/node-checkpoints': {
+    NodeCheckpoints: { agent: { name: 'checkpoint agent' }, discardFormer: recordingPart('discard former snapshots') },
   },
   'cluster/modes/quick/node/control-server': {
     // It starts at the same time as other steps, so it is recorded in a file.

@@ -23,7 +23,7 @@ function savedKubeletSettings({ nodeCpus, nodeMemory, substituteRoot }: ClusterS
 }
 
 /** Returns the settings of the saved cluster that a request restores, if it restores one. */
-async function observeSnapshot(
+async function observeSavedCluster(
   root: string,
   { action, from }: ClusterRequest,
 ): Promise<Pick<ObservedState, 'saved' | 'savedSettings'>> {
@@ -44,7 +44,7 @@ export async function observeCluster(
   request: ClusterRequest,
   { env, bundle }: ClusterHost,
 ): Promise<ObservedState> {
-  const snapshot = await observeSnapshot(sandboxOf(stateDirectory), request);
+  const savedCluster = await observeSavedCluster(sandboxOf(stateDirectory), request);
   const needsPort =
     state === 'none' && record?.isComplete !== true
       ? request.profile.hasAnyPort === true
@@ -55,5 +55,5 @@ export async function observeCluster(
     routes: hostRoutes(),
     freePort: needsPort ? await freePort(request.reservedPorts) : undefined,
   };
-  return { state, holdsApiPort, unrecorded, host, ...snapshot, build: await bundleRelease(bundle) };
+  return { state, holdsApiPort, unrecorded, host, ...savedCluster, build: await bundleRelease(bundle) };
 }

@@ -46,7 +46,7 @@ async function checkSettings({ plan, request, observed, backend, host }: PlanRun
   const { name, spec, before, existing, version } = plan;
   if (name === 'restore') backend.require('--from');
   if (request.from !== undefined && request.changes.kubernetesVersion !== undefined)
-    await backend.checkSnapshot?.(request.from, request.changes.kubernetesVersion);
+    await backend.checkSavedCluster?.(request.from, request.changes.kubernetesVersion);
   const hasOtherVersion = version !== undefined && version !== before?.kubernetesVersion;
   if (existing !== undefined && observed.state !== 'none' && name !== 'reset' && hasOtherVersion)
     backend.require('upgrade --kubernetes-version');

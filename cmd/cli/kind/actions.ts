@@ -61,7 +61,7 @@ function nodesOf(clusters: Clusters, name: string): readonly string[] {
 }
 
 /** Throws unless the nodes of a saved cluster have the names that they would get in this cluster. */
-async function requireKindSnapshot(file: string, name: string): Promise<void> {
+async function requireKindNames(file: string, name: string): Promise<void> {
   const { nodes } = await readManifest(file);
   if (nodes.some((node) => node.hostname !== kindHostname(name, node.name)))
     throw new OptionError(`--from: ${file} is not a saved kind cluster named "${name}"`);
@@ -80,14 +80,14 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
     .all('from')
     ?.map((each) => path.resolve(each))
     .at(-1);
-  const options = { image: line.text('image'), hasSnapshot: from !== undefined };
+  const options = { image: line.text('image'), isRestored: from !== undefined };
   if (wait !== undefined && typeof readDuration(wait) !== 'bigint')
     throw new OptionError(`--wait: "${wait}" is not a duration such as 60s`);
   const config =
     file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
   const name = givenName(line) ?? config.name ?? 'kind';
   const spec = { ...config.spec, kindName: name };
-  if (from !== undefined) await requireKindSnapshot(from, name);
+  if (from !== undefined) await requireKindNames(from, name);
   const { clusters, names } = kindClusters(session);
   if (names.includes(name) && clusters.open(name).creation === 'complete')
     throw new ClusterError(

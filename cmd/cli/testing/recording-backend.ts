@@ -166,7 +166,7 @@ export class RecordingBackends {
       ],
       require: (feature) => requireFeatures(spec.driver, feature),
       check: async () => (this.#fails('check') ? ['a setting is unusable'] : []),
-      checkSnapshot: (file, version) => note('checkSnapshot', file, version),
+      checkSavedCluster: (file, version) => note('checkSavedCluster', file, version),
       finishStart: async (request) => {
         await this.#boot(context, request, note);
         if (request.recoversEtcd === true) await note('recoverEtcd');

@@ -179,7 +179,7 @@ export function checkSpec(spec: ClusterSpec, changes = spec): void {
     throw new OptionError(advice`${setting('arg')}: kube-proxy is disabled, so it takes no flags`);
 }
 
-function agreesWithSnapshot(name: SettingName, spec: ClusterSpec, saved: ClusterSpec): boolean {
+function agreesWithSaved(name: SettingName, spec: ClusterSpec, saved: ClusterSpec): boolean {
   // The nodes keep their names. A profile may have disabled further add-ons.
   if (name === 'kindName') return true;
   if (name === 'disable') return spec.disable?.every((addOn) => saved.disable?.includes(addOn)) === true;
@@ -191,7 +191,7 @@ function agreesWithSnapshot(name: SettingName, spec: ClusterSpec, saved: Cluster
  */
 export function withoutSavedSettings(spec: ClusterSpec, saved: ClusterSpec): ClusterSpec {
   const other = settingRows.find(
-    ({ name, isSaved }) => isSaved && spec[name] !== undefined && !agreesWithSnapshot(name, spec, saved),
+    ({ name, isSaved }) => isSaved && spec[name] !== undefined && !agreesWithSaved(name, spec, saved),
   );
   if (other !== undefined) {
     throw new OptionError(

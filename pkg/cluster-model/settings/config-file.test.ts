@@ -153,11 +153,11 @@ test('an unsupported Kubernetes version is rejected with the supported ones', ()
   );
 });
 
-const besideSnapshot = (text: string) =>
-  parseConfig(`apiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', '/', { hasSnapshot: true }).spec;
+const besideSavedCluster = (text: string) =>
+  parseConfig(`apiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', '/', { isRestored: true }).spec;
 
 test.each(['', 'nodes: [{extraPortMappings: [{containerPort: 80}]}]'])("kind's %j fits any snapshot", (text) => {
-  const spec = withoutSavedSettings(besideSnapshot(text), { controlPlanes: 3 });
+  const spec = withoutSavedSettings(besideSavedCluster(text), { controlPlanes: 3 });
   expect(spec.workers).toBeUndefined();
   expect(spec.ports).toEqual(kind(text).spec.ports);
 });
@@ -168,6 +168,6 @@ test.each([
   ['networking: {kubeProxyMode: none}', { disable: ['kube-proxy', 'ingress'] }, '--disable'],
   ['featureGates: {MemoryQoS: true}', { featureGates: { MemoryQoS: true } }, '--feature-gates'],
 ])("kind's %j needs a snapshot with that setting", (text, saved, flag) => {
-  expect(() => withoutSavedSettings(besideSnapshot(text), saved)).not.toThrow();
-  expect(() => withoutSavedSettings(besideSnapshot(text), {})).toThrow(`${flag}: the saved cluster determines`);
+  expect(() => withoutSavedSettings(besideSavedCluster(text), saved)).not.toThrow();
+  expect(() => withoutSavedSettings(besideSavedCluster(text), {})).toThrow(`${flag}: the saved cluster determines`);
 });

@@ -166,14 +166,14 @@ function versionOfNodes(nodes: readonly KindNode[]): KubernetesVersion | undefin
 }
 
 /** A kind file always implies a node, so a single one says nothing about those of a saved cluster. */
-function besideSnapshot(spec: ClusterSpec): ClusterSpec {
+function besideSavedCluster(spec: ClusterSpec): ClusterSpec {
   const isImplied = spec.controlPlanes === 1 && spec.workers === 0;
   return isImplied ? { ...spec, controlPlanes: undefined, workers: undefined } : spec;
 }
 
 export interface KindOptions {
   /** Whether the command has --from. */
-  readonly hasSnapshot?: boolean;
+  readonly isRestored?: boolean;
   /** Whether the command has --kubernetes-version, which replaces the images of the nodes too. */
   readonly hasVersion?: boolean;
   /** kind's --image, which replaces the images of the nodes. */
@@ -218,7 +218,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   if (value !== '') result.extraArgs.push({ component: 'kube-apiserver', name: 'runtime-config', value });
   applyContainerdPatches(cluster, result);
   applyKubeadmPatches(cluster, nodes, result);
-  const { hasSnapshot = false } = options;
+  const { isRestored = false } = options;
   const kubernetesVersion = requestedVersion(nodes, options);
   for (const node of nodes) applyNode(node, result);
   applyMounts(nodes, directory, result);
@@ -240,7 +240,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   };
   return {
     name: cluster.string('name'),
-    spec: hasSnapshot ? besideSnapshot(spec) : spec,
+    spec: isRestored ? besideSavedCluster(spec) : spec,
     directories: unlessEmpty(result.directories),
     warnings: [...new Set(result.warnings)],
   };

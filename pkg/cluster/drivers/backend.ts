@@ -107,7 +107,7 @@ export interface ClusterBackend {
   /** Throws if the nodes cannot have the settings, before anything is stopped. Returns warnings. */
   check(): Promise<readonly Advice[]>;
   /** Throws if a saved cluster would lose data with this Kubernetes version, before anything is created. */
-  checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
+  checkSavedCluster?(file: string, version: KubernetesVersion): Promise<void>;
   /** Makes the nodes' disks ready for the plan. This and the next two methods are steps of a start, in start.ts. */
   provideDisks?(request: StartRequest): Promise<void>;
   /** Creates the missing nodes, and boots the stopped ones. Absent if the steps run again in a container. */

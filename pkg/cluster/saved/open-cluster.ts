@@ -34,7 +34,7 @@ import type { ClusterCopy } from './save-cluster.ts';
 /** Brings the disks in a directory, which any release may have saved, to the current layout. */
 export type MigrateDisks = (nodes: string) => Promise<void>;
 
-interface Snapshot {
+interface SavedNodes {
   /** The name to use in errors. */
   readonly name: string;
   readonly manifest: ClusterManifest;
@@ -104,7 +104,7 @@ export async function openCluster(
     await requireSpace(sandboxOf(stateDirectory), (await stat(file)).size + manifest.diskBytes);
     await extractClusterFile(file, saved);
   };
-  return openSnapshot({ name: file, manifest, provide, migrate }, stateDirectory, hostPort, progress);
+  return openSavedNodes({ name: file, manifest, provide, migrate }, stateDirectory, hostPort, progress);
 }
 
 /** Like `openCluster`, for the copy of a running cluster. It takes the copy's files. */
@@ -115,16 +115,16 @@ export async function openCopy(
   progress: Progress,
 ): Promise<void> {
   const provide = (saved: string): Promise<void> => moveClusterDirectory(folder, saved);
-  await openSnapshot({ name: folder, manifest, provide }, stateDirectory, hostPort, progress);
+  await openSavedNodes({ name: folder, manifest, provide }, stateDirectory, hostPort, progress);
 }
 
-async function openSnapshot(
-  snapshot: Snapshot,
+async function openSavedNodes(
+  savedNodes: SavedNodes,
   stateDirectory: string,
   hostPort: number,
   progress: Progress,
 ): Promise<boolean> {
-  const { manifest } = snapshot;
+  const { manifest } = savedNodes;
   const root = sandboxOf(stateDirectory);
   await claimDirectories(stateDirectory, 'sandbox');
   if (sandboxFiles.nodeList.existsIn(root)) {
@@ -138,8 +138,8 @@ async function openSnapshot(
   // Written first, because it marks the directory as the cluster's.
   await sandboxFiles.hostPort.write(root, hostPort);
   makePrivate(root);
-  await progress.phase('snapshot extracted', () =>
-    withClusterErrors(() => reportFullDisk(root, unpack(snapshot, root))),
+  await progress.phase('saved cluster extracted', () =>
+    withClusterErrors(() => reportFullDisk(root, unpack(savedNodes, root))),
   );
   return true;
 }
@@ -190,7 +190,7 @@ export async function finishReset(root: string): Promise<void> {
     await rename(`${nodes}.new`, nodes);
 }
 
-async function unpack({ name, manifest, provide, migrate }: Snapshot, root: string): Promise<void> {
+async function unpack({ name, manifest, provide, migrate }: SavedNodes, root: string): Promise<void> {
   const saved = sandboxFiles.saved.pathIn(root);
   const nodes = sandboxFiles.nodes.pathIn(root);
   for (const left of [saved, nodes, `${nodes}.new`]) await removePath(left);

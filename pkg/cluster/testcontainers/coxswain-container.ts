@@ -174,7 +174,7 @@ export class CoxswainContainer extends GenericContainer {
     try {
       const kubeConfig = await readKubeconfig(started);
       const control = connectControl(started, kubeConfig);
-      await takeInitialSnapshot(control).finally(() => control.close());
+      await takeInitialCheckpoint(control).finally(() => control.close());
       return new StartedCoxswainContainer(started, kubeConfig, save, { isOffline });
     } catch (err) {
       // The caller gets nothing to stop. Other processes may be using a reused container.
@@ -389,7 +389,7 @@ function connectControl(started: StartedTestContainer, kubeconfig: string): Cont
 }
 
 /** A reused container keeps the one that it has. Only this module asks for it, because it restarts the pods. */
-async function takeInitialSnapshot(control: ControlClient): Promise<void> {
+async function takeInitialCheckpoint(control: ControlClient): Promise<void> {
   await control.call('POST', '/initial');
 }
 

@@ -61,7 +61,7 @@ export async function discardNodeTemplate(places: ImagePlaces): Promise<void> {
 }
 
 function damagedError(name: string): ClusterError {
-  const fix = advice`if it is from a snapshot, save that again; otherwise run ${coxswain('image remove', name)}`;
+  const fix = advice`if it is from a saved cluster, save that again; otherwise run ${coxswain('image remove', name)}`;
   return new ClusterError('bad-file', `the cluster's copy of the image ${name} is damaged`, fix);
 }
 

@@ -180,7 +180,7 @@ export class DockerBackend implements ClusterBackend {
     const container = await this.#driver.startContainer(shutDown);
     const { transferFile } = container;
     if (from !== undefined)
-      await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
+      await host.progress.phase('saved cluster copied', () => uploadFile(container.container, from, transferFile));
     if (source instanceof DockerBackend) await source.#saveInContainer(transferFile);
     this.#container = container;
   }

@@ -67,7 +67,7 @@ export async function measureVolume(rig: Rig, coxswain: CoxswainCommand): Promis
     await recorder.step('volume/save', title('save'), whole('save', 'bench', 'saved.tar'), pack);
   }
   if (selects('fork', 'delete')) {
-    const fork = until('snapshot extracted', 'fork', 'bench', 'fork');
+    const fork = until('saved cluster extracted', 'fork', 'bench', 'fork');
     await recorder.step('volume/fork', title('fork without its start'), fork, copy);
     await requireWholeVolume();
     await recorder.step('volume/delete', title('delete'), whole('delete', 'fork', '--force'), remove);
@@ -78,7 +78,7 @@ export async function measureVolume(rig: Rig, coxswain: CoxswainCommand): Promis
   }
   await recorder.step('volume/stop', title('stop'), whole('stop', 'bench'));
   if (selects('restore', 'reset')) {
-    const restore = until('snapshot extracted', ...coxswain.creation('restored', '--from=saved.tar'));
+    const restore = until('saved cluster extracted', ...coxswain.creation('restored', '--from=saved.tar'));
     await recorder.step('volume/restore', title('create --from without its start'), restore, unpack);
     await requireWholeVolume();
     const reset = until('initial disks extracted', 'reset', 'restored', '--force');

@@ -45,7 +45,7 @@ import { settleFiles, needsUpgrade, removeSurplusWorkers } from './namespaces-st
 import { clusterPruneAdvice, listUsersForPrune } from './prune-images.ts';
 import { quickMode } from '../../../modes/quick/quick-mode.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
-import { saveCluster } from './snapshots.ts';
+import { saveCluster } from './saved-clusters.ts';
 import { bringUpOptions, finishInterruptedShutdown, moveToVersion, versionsOfNodes } from '../../start-nodes.ts';
 import { KubeadmBootstrap, kubeadmKeyCount } from '../../../modes/kubeadm/kubeadm-bootstrap.ts';
 import { QuickBootstrap } from '../../../modes/quick/quick-cluster.ts';
@@ -55,7 +55,7 @@ type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHo
 
 type BootRequest = Pick<StartRequest, 'hasImages' | 'recoversEtcd'>;
 
-const snapshotFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'reset'];
+const savingFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'reset'];
 
 /** Runs a cluster in Linux namespaces, with all of its files in the state directory. */
 export class NamespacesBackend implements ClusterBackend {
@@ -94,7 +94,7 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   require(feature: DriverFeature): void {
-    if (this.driver.runtime === 'docker' && snapshotFeatures.includes(feature))
+    if (this.driver.runtime === 'docker' && savingFeatures.includes(feature))
       throw new ClusterError(
         'command-failed',
         `${feature}: not supported with the Docker runtime, because Docker's images cannot be saved`,
@@ -102,7 +102,7 @@ export class NamespacesBackend implements ClusterBackend {
       );
   }
 
-  async checkSnapshot(file: string, version: KubernetesVersion): Promise<void> {
+  async checkSavedCluster(file: string, version: KubernetesVersion): Promise<void> {
     if (!this.driver.exists) await checkSavedVersion(file, version, this.#context.host.bundle);
   }
 

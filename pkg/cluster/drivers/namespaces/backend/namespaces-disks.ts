@@ -13,7 +13,7 @@ import { sandboxOf } from '../../../../cluster-model/state/layout.ts';
 import { writesToHost, type BackendContext, type StartRequest } from '../../backend.ts';
 import type { NamespacesOptions } from './options.ts';
 import { repairFiles } from './sandbox-files.ts';
-import { copyIntoFork, restoreCluster } from './snapshots.ts';
+import { copyIntoFork, restoreCluster } from './saved-clusters.ts';
 
 export interface ProvidedDisks {
   /** Whether the disks refer to images that the state directory has, which must then stay as they are. */

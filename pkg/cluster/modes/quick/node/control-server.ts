@@ -13,7 +13,7 @@ import { peerCertificate } from '../../../../pki/verify-peer.ts';
 import { ClusterError } from '../../../../cluster-model/contracts/cluster-error.ts';
 import { serveUntil } from '../../../../host/serve-until.ts';
 import type { LocalImages } from './local-images.ts';
-import type { SnapshotStore } from './snapshot-store.ts';
+import type { NodeCheckpoints } from './node-checkpoints.ts';
 
 interface Reply {
   readonly status: number;
@@ -35,7 +35,7 @@ export interface ControlledNode {
 
 /** The handlers that become available when the cluster is ready. */
 export interface ControlHandlers {
-  readonly states: Pick<SnapshotStore, 'takeInitial' | 'take' | 'restore' | 'forget'>;
+  readonly states: Pick<NodeCheckpoints, 'takeInitial' | 'take' | 'restore' | 'forget'>;
   readonly images: Pick<LocalImages, 'load' | 'inventory' | 'archive'>;
   /** Pods and Services of the saved state that did not become ready again. */
   readonly notReady?: readonly string[];

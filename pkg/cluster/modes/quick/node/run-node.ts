@@ -43,7 +43,7 @@ import {
 } from '../../../../snapshot/node/open-node.ts';
 import { requireServiceRanges } from '../../../../snapshot/node/relocate-objects.ts';
 import { saveNode } from '../../../../snapshot/node/save-node.ts';
-import { SnapshotStore } from './snapshot-store.ts';
+import { NodeCheckpoints } from './node-checkpoints.ts';
 import { waitUntilUsable } from './wait-until-usable.ts';
 import type { ControlPlaneSettings, CoreInternals } from '../../../../embedded/core.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
@@ -219,7 +219,7 @@ export async function runFirstNode(
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
   const adminConf = adminKey.then(() => files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig));
-  const states = new SnapshotStore({ ...internals, nodeName, client, clock, images: images.checkpoints });
+  const states = new NodeCheckpoints({ ...internals, nodeName, client, clock, images: images.checkpoints });
   const running = [
     runServices([states.agent], signal),
     ...hostServices.map((service) => runServices([service], signal)),

@@ -20,30 +20,30 @@ import { deleteCheckpoint, takeCheckpoint } from '../../../checkpoint/take-check
 import type { SnapshotOptions } from '../../../../cluster-model/contracts/workload-cluster.ts';
 import { checkpointPaths } from '../../../../cluster-model/state/node-disk.ts';
 
-/** The snapshot that a reset restores. */
+/** The checkpoint that a reset restores. */
 const initialState = 'initial';
 
-export interface SnapshotStoreDependencies extends CoreInternals, Pick<ServiceDependencies, 'clock'> {
+export interface NodeCheckpointsDependencies extends CoreInternals, Pick<ServiceDependencies, 'clock'> {
   readonly nodeName: string;
   readonly client: Pick<ApiClient, 'raw'>;
   readonly images: ClusterAgents['images'];
 }
 
 /**
- * The checkpoints of a quick cluster's first node. The snapshots of the control API are checkpoints of this node alone,
- * and last as long as its state. The host reaches those of `coxswain checkpoint` through `agent`.
+ * The checkpoints of a quick cluster's first node. Those of the control API cover this node alone, and last as long as
+ * its state. The host reaches those of `coxswain checkpoint` through `agent`.
  */
-export class SnapshotStore {
+export class NodeCheckpoints {
   readonly agent: Runnable;
-  readonly #deps: SnapshotStoreDependencies;
+  readonly #deps: NodeCheckpointsDependencies;
   readonly #store: MemoryObjectStore;
-  readonly #snapshots = new CheckpointFiles(checkpointPaths.snapshotObjects);
+  readonly #ofControlApi = new CheckpointFiles(checkpointPaths.snapshotObjects);
   readonly #turns = new KeyedMutex();
   readonly #stuckPods = new Set<string>();
   readonly #silently: RollbackOptions;
   #cri: CriClient | undefined;
   #initial: Promise<void> | undefined;
-  constructor(deps: SnapshotStoreDependencies) {
+  constructor(deps: NodeCheckpointsDependencies) {
     this.#deps = deps;
     this.#store = new MemoryObjectStore(deps.storage);
     this.#silently = { clock: deps.clock, progress: () => undefined, note: () => undefined };
@@ -55,14 +55,14 @@ export class SnapshotStore {
     });
   }
 
-  /** Removes the snapshots of an earlier cluster on this node. The next snapshot removes their volumes and images. */
+  /** Removes the checkpoints of an earlier cluster on this node. The next one removes their volumes and images. */
   async discardFormer(): Promise<void> {
     await rm(checkpointPaths.snapshotObjects, { recursive: true, force: true });
   }
 
   /**
-   * Takes the snapshot that a reset restores, unless an earlier call has. A saved cluster can have a volume that no
-   * snapshot can copy. It is still usable, and only a reset fails.
+   * Takes the checkpoint that a reset restores, unless an earlier call has. A saved cluster can have a volume that no
+   * checkpoint can copy. It is still usable, and only a reset fails.
    */
   async takeInitial(): Promise<void> {
     if (await this.#has(initialState)) return;
@@ -76,11 +76,11 @@ export class SnapshotStore {
     return name;
   }
 
-  /** Resolves with false for an unknown snapshot. */
+  /** Resolves with false for an unknown checkpoint. */
   async restore(name: string): Promise<boolean> {
     const isReset = name === initialState;
     if (!(await this.#has(name))) {
-      // This throws the reason why the snapshot is missing.
+      // This throws the reason why the checkpoint is missing.
       if (isReset) await this.#initial;
       return false;
     }
@@ -97,13 +97,13 @@ export class SnapshotStore {
   }
 
   async #has(name: string): Promise<boolean> {
-    return (await this.#snapshots.listNames()).includes(name);
+    return (await this.#ofControlApi.listNames()).includes(name);
   }
 
   #inSession(work: (agents: ClusterAgents) => Promise<void>): Promise<void> {
     return this.#turns.take('session', () => {
       const nodes = new Map([[this.#deps.nodeName, this.#nodeSession(checkpointPaths.snapshotVolumes)]]);
-      return work({ objects: this.#objectSession(this.#snapshots), images: this.#deps.images, nodes });
+      return work({ objects: this.#objectSession(this.#ofControlApi), images: this.#deps.images, nodes });
     });
   }
 
