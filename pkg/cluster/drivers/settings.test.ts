@@ -24,7 +24,7 @@ const examples: Required<Omit<ClusterSpec, 'driver'>> = {
   kubernetesVersion: '1.37',
   workers: 5,
   controlPlanes: 3,
-  etcdMembers: 1,
+  etcdMembers: 3,
   quick: true,
   fastTimers: true,
   substituteRoot: true,
