@@ -267,9 +267,9 @@ const scheduling: readonly Case[] = [
     finding: /^Pending: PersistentVolumeClaim data .*StorageClass `fast` does not exist/,
   },
   {
-    name: 'access-mode',
-    objects: [claim({ accessModes: ['ReadWriteMany'] }), withClaim],
-    finding: /^Pending: PersistentVolumeClaim data .*ReadWriteMany/,
+    name: 'volume-mode',
+    objects: [claim({ volumeMode: 'Block' }), withClaim],
+    finding: /^Pending: PersistentVolumeClaim data .*volumeMode Block/,
   },
 ];
 

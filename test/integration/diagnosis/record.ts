@@ -15,8 +15,8 @@ import { applyCases, applySet } from './apply-cases.ts';
 import { applyStaged } from './apply-staged.ts';
 import { logKey, recordingFile, type Recording } from './recorded-server.ts';
 
-/** The cluster's own credentials and roles stay out of a recording. */
-const isPrivate = (id: string): boolean => /^(secrets|configmaps)\/kube-|\/(system:[^/]*|kube-root-ca\.crt)$/.test(id);
+/** The cluster's own credentials and roles stay out of a recording. Pods mount kube-root-ca.crt, so that stays in. */
+const isPrivate = (id: string): boolean => /^(secrets|configmaps)\/kube-|\/system:[^/]*$/.test(id);
 
 async function record(reader: ClusterReader): Promise<Recording> {
   const { cluster, now } = await reader.snapshot(undefined);
