@@ -102,7 +102,7 @@ async function setUp(): Promise<TranscriptCommands> {
   host.files.write('/proc/net/route');
   host.files.write('/proc/self/limits', 'Max open files 1024 1024 files');
   host.files.write('/proc/sys/kernel/cap_last_cap', '40');
-  jest.spyOn((await import('../pkg/iptables/iptables.ts')).Iptables, 'detect').mockResolvedValue('nft');
+  jest.spyOn((await import('../pkg/base/iptables/iptables.ts')).Iptables, 'detect').mockResolvedValue('nft');
   return {
     async coxswain([name, ...args]) {
       const { main } = (await import(`./${name}/main.ts`)) as { main: (args: readonly string[]) => Promise<void> };

@@ -1,7 +1,7 @@
 import { checkFlags } from '../pkg/base/flags/check-flags.ts';
 import { emulatedVersionVariable } from '../pkg/base/flags/emulated-version-flag.ts';
 import { parseOptions, type OptionRow, type Options } from '../pkg/base/options.ts';
-import { componentNames } from '../pkg/cluster-model/config/component-settings.ts';
+import { componentNames } from '../pkg/cluster/model/config/component-settings.ts';
 import { flagDifferences, recordedFlags } from '../test/support/upstream-flags.ts';
 import { flagTables } from './cli/check-components.ts';
 import { optionRows as cloudOptions } from './cloud-controller-manager/options.ts';

@@ -73,10 +73,10 @@ replaceParts({
     },
   },
 });
-jest.doMock('../pkg/embedded/server/control-plane-server.ts', () => ({
+jest.doMock('../pkg/libraries/embedded/server/control-plane-server.ts', () => ({
   ControlPlaneServer: { start: startControlPlane },
 }));
-jest.doMock('../pkg/check-operator/report/format.ts', () => ({
+jest.doMock('../pkg/tools/check-operator/report/format.ts', () => ({
   formats: { text: () => 'report', json: JSON.stringify },
 }));
 replaceExports('playground/browser/site-server', { findSite: () => 'site', SiteServer: recordingPart('SiteServer') });

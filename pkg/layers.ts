@@ -8,11 +8,12 @@
  * 3. Kubernetes components and add-ons
  * 4. The simulator, the embedded control plane and the playground
  * 5. The parts of a cluster with containers: its model, its host, its images and its links to the host
- * 6. The cluster manager, and front ends
- * 7. Commands, build scripts and tests
+ * 6. The cluster manager, the programs of a node, and the tools
+ * 7. The libraries that start clusters with containers
+ * 8. Commands, build scripts and tests
  */
 export interface PackageRule {
-  readonly layer: 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7;
+  readonly layer: 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /** The package uses no clock, randomness, I/O or `node:` module. */
   readonly pure?: true;
   /** Marks an optional feature and describes it. Only commands and the files in `wiring` may import the package. */
@@ -42,11 +43,11 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
   // From the commands down to the configuration.
   'pkg/kubeadm': words(`
     join init upgrade reset etcd preflight control-plane cluster kubelet pki plan node connections phases config`),
-  // From the migrations, which no other subpackage knows, through where and how Kubernetes runs, down to readiness.
-  'pkg/cluster': words('migrations drivers modes checkpoint saved readiness'),
+  // From the migrations, which no other subpackage knows, through where and how Kubernetes runs, down to its disks.
+  'pkg/cluster': words('migrations drivers modes saved'),
   // From the stored files down to the interfaces.
-  'pkg/cluster-model': words('state settings config contracts'),
-  'pkg/host-network': words('uplink forwarding tunnel'),
+  'pkg/cluster/model': words('state settings config contracts'),
+  'pkg/cluster/network': words('uplink forwarding tunnel'),
 };
 
 function words(text: string): readonly string[] {
@@ -68,7 +69,7 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/api/devices': { layer: 1, pure: true, optional: 'Dynamic resource allocation' },
   'pkg/api/kinds': { layer: 1, pure: true },
   'pkg/api/kinds/resource': { layer: 1, pure: true, optional: 'Validation of ResourceClaims and ResourceSlices' },
-  'pkg/playground/browser/shims': { layer: 1 },
+  'pkg/tools/playground/browser/shims': { layer: 1 },
 
   'pkg/etcd': { layer: 2, onlyFor: ['pkg/etcd'] },
   'pkg/etcd/mvcc': { layer: 2, pure: true },
@@ -82,14 +83,14 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/etcd/client': { layer: 2, onlyFor: ['pkg/apiserver/storage'] },
   'pkg/client': { layer: 2 },
   'pkg/cri/client': { layer: 2, onlyFor: ['pkg/kubelet', 'pkg/kubeadm', 'pkg/cri'] },
-  'pkg/history': { layer: 2, pure: true },
-  'pkg/diagnosis': { layer: 2, pure: true },
-  'pkg/diagnosis/client': { layer: 2 },
-  'pkg/recording': { layer: 2 },
-  'pkg/iptables': { layer: 2 },
-  'pkg/pki': { layer: 2 },
-  'pkg/snapshot': { layer: 2 },
-  'pkg/systemd': { layer: 2 },
+  'pkg/tools/history': { layer: 2, pure: true },
+  'pkg/tools/diagnosis': { layer: 2, pure: true },
+  'pkg/tools/diagnosis/client': { layer: 2 },
+  'pkg/tools/recording': { layer: 2 },
+  'pkg/base/iptables': { layer: 2 },
+  'pkg/base/pki': { layer: 2 },
+  'pkg/cluster/saved-files': { layer: 2 },
+  'pkg/node/systemd': { layer: 2 },
 
   'pkg/etcd/ctl': { layer: 3 },
   'pkg/etcd/utl': { layer: 3 },
@@ -114,31 +115,34 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/kubectl/host': { layer: 3 },
   'pkg/kubeadm': { layer: 3 },
 
-  'pkg/simulator': { layer: 4 },
-  'pkg/snapshot/state': { layer: 4 },
-  'pkg/snapshot/node': { layer: 4 },
-  'pkg/snapshot/testing': { layer: 4 },
-  'pkg/embedded': { layer: 4 },
-  'pkg/playground': { layer: 4 },
+  'pkg/libraries/simulator': { layer: 4 },
+  'pkg/libraries/saved-state': { layer: 4 },
+  'pkg/libraries/embedded': { layer: 4 },
+  'pkg/tools/playground': { layer: 4 },
 
-  'pkg/cluster-model': { layer: 5 },
-  'pkg/host': { layer: 5 },
-  'pkg/images': { layer: 5 },
-  'pkg/rootfs': { layer: 5 },
-  'pkg/host-network': { layer: 5 },
-  'pkg/builder': { layer: 5 },
+  'pkg/cluster/model': { layer: 5 },
+  'pkg/cluster/host': { layer: 5 },
+  'pkg/cluster/images': { layer: 5 },
+  'pkg/cluster/rootfs': { layer: 5 },
+  'pkg/cluster/network': { layer: 5 },
+  'pkg/cluster/builder': { layer: 5 },
+  'pkg/cluster/readiness': { layer: 5 },
+  'pkg/cluster/checkpoint': { layer: 5 },
 
   'pkg/cluster': { layer: 6 },
-  'pkg/crictl': { layer: 6 },
-  'pkg/what-if': { layer: 6 },
-  'pkg/check-operator': { layer: 6 },
-  'pkg/dashboard': { layer: 6 },
-  'pkg/dashboard/lessons': { layer: 6, pure: true },
-  'pkg/dashboard/model': { layer: 6, pure: true },
+  'pkg/node': { layer: 6 },
+  'pkg/tools/what-if': { layer: 6 },
+  'pkg/tools/check-operator': { layer: 6 },
+  'pkg/tools/dashboard': { layer: 6 },
+  'pkg/tools/dashboard/lessons': { layer: 6, pure: true },
+  'pkg/tools/dashboard/model': { layer: 6, pure: true },
 
-  cmd: { layer: 7 },
-  deploy: { layer: 7 },
-  test: { layer: 7 },
+  'pkg/libraries/start-cluster': { layer: 7 },
+  'pkg/libraries/testcontainers': { layer: 7 },
+
+  cmd: { layer: 8 },
+  deploy: { layer: 8 },
+  test: { layer: 8 },
 };
 
 /** The subpackages of a stack are in the layer of their component. */
@@ -156,7 +160,7 @@ export const packageRules = withSubpackages(declaredRules);
 export const wiring: readonly string[] = [
   'pkg/api/kinds/behaviors.ts',
   'pkg/cel/library/kubernetes.ts',
-  'pkg/cluster/checkpoint/finish-setup.ts',
+  'pkg/cluster/modes/finish-setup.ts',
   'pkg/controller/registry.ts',
   'pkg/etcd/optional-services.ts',
   'pkg/kubelet/kubelet-modules.ts',

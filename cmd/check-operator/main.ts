@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, parseOptions } from '../../pkg/base/options.ts';
-import { checkOperator } from '../../pkg/check-operator/check.ts';
-import { formats } from '../../pkg/check-operator/report/format.ts';
-import { Progress } from '../../pkg/check-operator/report/progress.ts';
+import { checkOperator } from '../../pkg/tools/check-operator/check.ts';
+import { formats } from '../../pkg/tools/check-operator/report/format.ts';
+import { Progress } from '../../pkg/tools/check-operator/report/progress.ts';
 import { checkOperatorOptions, checkOptionsOf, replayArguments } from './options.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {

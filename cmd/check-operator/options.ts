@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { type OptionTable, OptionError, type Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion, supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
-import { allFaults, type CheckOptions, defaultFaults } from '../../pkg/check-operator/check-options.ts';
+import { allFaults, type CheckOptions, defaultFaults } from '../../pkg/tools/check-operator/check-options.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const checkOperatorOptions: OptionTable = {

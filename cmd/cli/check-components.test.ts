@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import type { ComponentName } from '../../pkg/cluster-model/config/component-settings.ts';
-import { parseConfig } from '../../pkg/cluster-model/settings/config-file.ts';
+import type { ComponentName } from '../../pkg/cluster/model/config/component-settings.ts';
+import { parseConfig } from '../../pkg/cluster/model/settings/config-file.ts';
 import { checkComponents, checkRequestedComponents } from './check-components.ts';
 
 function check(patches: readonly string[], quick = false): readonly string[] {

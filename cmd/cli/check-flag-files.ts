@@ -14,9 +14,9 @@ import { withoutSourceExcerpt } from '../../pkg/base/errors.ts';
 import { decodeText } from '../../pkg/base/files/text-file.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { argsOf, type ComponentName } from '../../pkg/cluster-model/config/component-settings.ts';
-import { flagFiles } from '../../pkg/host/host-paths.ts';
-import type { ClusterSpec } from '../../pkg/cluster-model/settings/cluster-spec.ts';
+import { argsOf, type ComponentName } from '../../pkg/cluster/model/config/component-settings.ts';
+import { flagFiles } from '../../pkg/cluster/host/host-paths.ts';
+import type { ClusterSpec } from '../../pkg/cluster/model/settings/cluster-spec.ts';
 import { readSchedulerConfig } from '../../pkg/scheduler/config/config-file.ts';
 
 /** Throws if the component would reject the file. */

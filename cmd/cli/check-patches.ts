@@ -2,8 +2,8 @@ import { advice, setting } from '../../pkg/base/advice.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import type { JsonObject } from '../../pkg/base/json.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { withKubeadmPatches } from '../../pkg/cluster-model/config/kubeadm-patches.ts';
-import type { ClusterSpec } from '../../pkg/cluster-model/settings/cluster-spec.ts';
+import { withKubeadmPatches } from '../../pkg/cluster/model/config/kubeadm-patches.ts';
+import type { ClusterSpec } from '../../pkg/cluster/model/settings/cluster-spec.ts';
 import { readDocuments } from '../../pkg/kubeadm/config/read-documents.ts';
 
 const kubeadmKinds = ['InitConfiguration', 'ClusterConfiguration', 'JoinConfiguration'];

@@ -1,6 +1,6 @@
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
 import { defaultCheckpoint } from '../../pkg/cluster/checkpoint/contracts.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';

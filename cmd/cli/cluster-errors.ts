@@ -1,5 +1,5 @@
 import { advice, type Advice, formatAdvice } from '../../pkg/base/advice.ts';
-import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
 
 /** Prints the cause and the fix of a ClusterError, and sets the exit code. */
 export async function reportingClusterErrors(

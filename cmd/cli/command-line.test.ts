@@ -1,5 +1,5 @@
 import { addOns } from '../../pkg/kubeadm/cluster/add-ons.ts';
-import { addOnNames } from '../../pkg/cluster-model/settings/setting-types.ts';
+import { addOnNames } from '../../pkg/cluster/model/settings/setting-types.ts';
 import { checkComponents } from './check-components.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { withEntryPoint, type CommandName } from './command-names.ts';

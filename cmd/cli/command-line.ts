@@ -1,6 +1,6 @@
 import { type FlagSyntax as Syntax, isSpelled, scanFlags } from '../../pkg/base/flags/scan-flags.ts';
 import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.ts';
-import type { FlagSyntax } from '../../pkg/cluster-model/settings/setting.ts';
+import type { FlagSyntax } from '../../pkg/cluster/model/settings/setting.ts';
 import { otherToolsHint } from './other-tools.ts';
 
 export type NameKind = 'cluster' | 'node' | 'service' | 'checkpoint';

@@ -7,9 +7,9 @@ import {
   type TranscriptCommands,
 } from '../../pkg/base/testing/simulated-host/transcripts.ts';
 import type { BackendContext } from '../../pkg/cluster/drivers/backend.ts';
-import type { ForwardedPort } from '../../pkg/cluster-model/contracts/node.ts';
-import { SecretValues } from '../../pkg/history/secret-values.ts';
-import type { ImageBuild } from '../../pkg/rootfs/build-images.ts';
+import type { ForwardedPort } from '../../pkg/cluster/model/contracts/node.ts';
+import { SecretValues } from '../../pkg/tools/history/secret-values.ts';
+import type { ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
 import type { CommandRow } from './command-line.ts';
 import { installationMasks, installCoxswain } from './testing/installed-command.ts';
 import type { RecordingBackends } from './testing/recording-backend.ts';
@@ -82,7 +82,7 @@ async function setUp(): Promise<TranscriptCommands> {
     docker: (args) => coxswain(['kind', '__docker', '/usr/bin/docker', ...args]),
     library: ([options = '', action]) =>
       host.run(async () => {
-        const { startCluster } = await import('../../pkg/cluster/library/start-cluster.ts');
+        const { startCluster } = await import('../../pkg/libraries/start-cluster/start-cluster.ts');
         const emitWarning = (text: unknown): void => host.record(`emitWarning ${String(text)}`);
         jest.spyOn(process, 'emitWarning').mockImplementation(emitWarning);
         const cluster = await startCluster({

@@ -1,4 +1,4 @@
-import { driverNames } from '../../pkg/cluster-model/contracts/driver-features.ts';
+import { driverNames } from '../../pkg/cluster/model/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
 import { name, output, selection, stateDirectory } from './shared-flags.ts';
@@ -6,7 +6,7 @@ import { envShells } from './docker-variables.ts';
 import { imageBuildCommand } from './image-build.ts';
 import { closeLoopbackPort } from './loopback-flags.ts';
 import { settingFlags } from './spec-of-flags.ts';
-import { presetNames } from '../../pkg/cluster-model/settings/profiles.ts';
+import { presetNames } from '../../pkg/cluster/model/settings/profiles.ts';
 
 const kubeconfig: FlagRow = {
   name: 'kubeconfig',

@@ -1,5 +1,5 @@
 import { OptionError, Options, type OptionRow } from '../../pkg/base/options.ts';
-import type { ComponentArg } from '../../pkg/cluster-model/config/component-settings.ts';
+import type { ComponentArg } from '../../pkg/cluster/model/config/component-settings.ts';
 
 /** Parses flags as the component would. Throws an OptionError for an unknown flag. */
 export function optionsOfArgs(

@@ -2,8 +2,8 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { aborted } from '../../pkg/base/signals.ts';
-import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
-import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
+import { ClusterError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
+import { kubeconfigOf } from '../../pkg/cluster/model/state/layout.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { onInterruption } from './interruption.ts';

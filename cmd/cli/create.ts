@@ -1,9 +1,9 @@
 /** Translates `create`, `demo` and `fork` into a request for pkg/cluster/create.ts. */
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { readConfigFile } from '../../pkg/cluster-model/settings/config-file.ts';
-import { presetNames, profiles } from '../../pkg/cluster-model/settings/profiles.ts';
-import { choiceOf, withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { readConfigFile } from '../../pkg/cluster/model/settings/config-file.ts';
+import { presetNames, profiles } from '../../pkg/cluster/model/settings/profiles.ts';
+import { choiceOf, withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import {
   createCluster,
   forkCluster,
@@ -11,7 +11,7 @@ import {
   type CreateRequest,
   type FrontEnd,
 } from '../../pkg/cluster/create.ts';
-import { hasRecord } from '../../pkg/cluster-model/state/cluster-record.ts';
+import { hasRecord } from '../../pkg/cluster/model/state/cluster-record.ts';
 import { defaultName } from '../../pkg/cluster/directories.ts';
 import { NoDriverError } from '../../pkg/cluster/drivers/drivers.ts';
 import { runDemo } from '../../pkg/cluster/operations/demo.ts';

@@ -2,11 +2,11 @@
 import path from 'node:path';
 import { must } from '../../pkg/base/assert.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { buildCacheLimit } from '../../pkg/builder/build-options.ts';
-import { Progress } from '../../pkg/cluster-model/contracts/progress.ts';
-import { findExecutables } from '../../pkg/host/find-executable.ts';
-import { runCommand } from '../../pkg/host/run-command.ts';
-import { choiceOf, withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
+import { Progress } from '../../pkg/cluster/model/contracts/progress.ts';
+import { findExecutables } from '../../pkg/cluster/host/find-executable.ts';
+import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { choiceOf, withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import { activatingVariables, assignment, envShells, restoringVariables, type Variables } from './docker-variables.ts';
 import { isOwnScript } from './kind/install.ts';

@@ -1,7 +1,7 @@
 /** The variables that `coxswain docker-env` sets and restores. */
 import path from 'node:path';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
-import { BuildCache, cacheParts } from '../../pkg/builder/build-cache.ts';
+import { BuildCache, cacheParts } from '../../pkg/cluster/builder/build-cache.ts';
 
 /** A variable without a value is unset. */
 export type Variables = Readonly<Record<string, string | undefined>>;

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { replaceExports, simulatedHome, SimulatedHost } from '../../pkg/base/testing/simulated-host/simulated-host.ts';
 import { testTranscripts, type TranscriptCommands } from '../../pkg/base/testing/simulated-host/transcripts.ts';
-import type { ImageBuild } from '../../pkg/rootfs/build-images.ts';
+import type { ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
 import { installationMasks, installCoxswain } from './testing/installed-command.ts';
 import type { SimulatedEngine } from './testing/simulated-engine.ts';
 import type { SimulatedPrograms } from './testing/simulated-programs.ts';
@@ -107,7 +107,7 @@ replaceExports('rootfs/build-images', {
 replaceExports('rootfs/build-rootfs', {
   fetchGroup: recorded('download', undefined),
   async addPackages(group: string, target: string) {
-    const { extraCniPlugins } = await import('../../pkg/rootfs/unpack-packages.ts');
+    const { extraCniPlugins } = await import('../../pkg/cluster/rootfs/unpack-packages.ts');
     record(`[images] unpack ${group} into ${target}`);
     for (const name of extraCniPlugins) files.write(`${target}/usr/lib/cni/${name}`);
   },
@@ -116,7 +116,7 @@ replaceExports('images/node-images/temporary-daemon', {
   withTemporaryDaemon: ({ command }: { readonly command: readonly string[] }, use: (run: unknown) => Promise<void>) =>
     recorded('start', '')(command).then(() => use(recorded('run', ''))),
 });
-jest.doMock('../../pkg/images/image-manager.ts', () => ({
+jest.doMock('../../pkg/cluster/images/image-manager.ts', () => ({
   ImageManager: function ({
     nodes,
     hasStoppedNodes,

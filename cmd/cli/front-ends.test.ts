@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { replaceExports, SimulatedHost } from '../../pkg/base/testing/simulated-host/simulated-host.ts';
-import type { ClusterSpec } from '../../pkg/cluster-model/settings/cluster-spec.ts';
+import type { ClusterSpec } from '../../pkg/cluster/model/settings/cluster-spec.ts';
 import type { BackendContext } from '../../pkg/cluster/drivers/backend.ts';
-import type { ClusterOptions } from '../../pkg/cluster/library.ts';
+import type { ClusterOptions } from '../../pkg/libraries/start-cluster/library.ts';
 import { installCoxswain } from './testing/installed-command.ts';
 import type { RecordingBackends } from './testing/recording-backend.ts';
 
@@ -74,7 +74,7 @@ function wordsOfAction(config: string): readonly string[] {
 
 function startInLibrary({ options, from }: Request, temporary: boolean): Promise<void> {
   return host.run(async () => {
-    const { startCluster } = await import('../../pkg/cluster/library/start-cluster.ts');
+    const { startCluster } = await import('../../pkg/libraries/start-cluster/start-cluster.ts');
     await startCluster({ ...options, ...(from !== undefined && { from }), temporary });
   });
 }

@@ -2,9 +2,9 @@ import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { readBuildRequest } from '../../pkg/builder/build-options.ts';
-import type { BuildRequest } from '../../pkg/builder/build-request.ts';
-import { buildxArguments } from '../../pkg/builder/buildx-arguments.ts';
+import { readBuildRequest } from '../../pkg/cluster/builder/build-options.ts';
+import type { BuildRequest } from '../../pkg/cluster/builder/build-request.ts';
+import { buildxArguments } from '../../pkg/cluster/builder/buildx-arguments.ts';
 import { parseCommandLine } from './command-line.ts';
 import { buildFlagsOf, imageBuildCommand } from './image-build.ts';
 

@@ -2,10 +2,10 @@
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { paddedColumns } from '../../pkg/base/padded-columns.ts';
-import { buildCacheLimit } from '../../pkg/builder/build-options.ts';
-import type { ListedImage } from '../../pkg/images/list-images.ts';
-import { describeLoaded } from '../../pkg/images/load-images.ts';
-import { formatBytes } from '../../pkg/images/oci/oci.ts';
+import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
+import type { ListedImage } from '../../pkg/cluster/images/list-images.ts';
+import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
+import { formatBytes } from '../../pkg/cluster/images/oci/oci.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { selectCluster } from './select-cluster.ts';

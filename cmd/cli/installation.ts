@@ -1,19 +1,19 @@
 /** Commands that report on the host and the installation. */
 import { advice, type Advice, coxswain, formatAdvice } from '../../pkg/base/advice.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
-import { pruneBuildCache } from '../../pkg/builder/prune-cache.ts';
-import { StorePool, userStoresDirectory } from '../../pkg/builder/store/store-pool.ts';
+import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
+import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
-import { type HostCheck } from '../../pkg/host/host-check.ts';
-import { cacheDirectory } from '../../pkg/host/host-user.ts';
+import { withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
+import { type HostCheck } from '../../pkg/cluster/host/host-check.ts';
+import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import type { Session } from './session.ts';
-import { parseDriver } from '../../pkg/cluster-model/contracts/driver-features.ts';
+import { parseDriver } from '../../pkg/cluster/model/contracts/driver-features.ts';
 import { automaticDrivers, bestDriver, checkDriverAndLimits, driverTitle } from '../../pkg/cluster/drivers/drivers.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
-import { pruneSharedTrees, pruneUserCache } from '../../pkg/rootfs/shared-cache.ts';
+import { pruneSharedTrees, pruneUserCache } from '../../pkg/cluster/rootfs/shared-cache.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;

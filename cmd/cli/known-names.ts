@@ -1,9 +1,9 @@
 /** Looks up the names that shell completion offers. */
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { services } from '../../pkg/client/resources.ts';
-import { hostnameOfNode } from '../../pkg/cluster-model/contracts/topology.ts';
-import { checkpointPaths } from '../../pkg/cluster-model/state/node-disk.ts';
-import { checkpointNames } from '../../pkg/cluster/checkpoint/objects/checkpoint-names.ts';
+import { hostnameOfNode } from '../../pkg/cluster/model/contracts/topology.ts';
+import { checkpointPaths } from '../../pkg/cluster/model/state/node-disk.ts';
+import { checkpointNames } from '../../pkg/cluster/checkpoint/stored/checkpoint-names.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import type { Clusters } from '../../pkg/cluster/clusters.ts';
 import { runningNode } from '../../pkg/cluster/operations/running-node.ts';

@@ -1,10 +1,10 @@
 /** On an existing cluster, --host-loopback-port adds to the list, so that no test closes the port of another. */
 import { OptionError } from '../../pkg/base/option-error.ts';
-import type { ClusterSpec } from '../../pkg/cluster-model/settings/cluster-spec.ts';
-import type { LoopbackChange } from '../../pkg/cluster-model/settings/loopback-change.ts';
-import { portList } from '../../pkg/cluster-model/settings/setting-types.ts';
-import { emptyList } from '../../pkg/cluster-model/settings/setting.ts';
-import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
+import type { ClusterSpec } from '../../pkg/cluster/model/settings/cluster-spec.ts';
+import type { LoopbackChange } from '../../pkg/cluster/model/settings/loopback-change.ts';
+import { portList } from '../../pkg/cluster/model/settings/setting-types.ts';
+import { emptyList } from '../../pkg/cluster/model/settings/setting.ts';
+import { withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import type { CommandLine, FlagRow } from './command-line.ts';
 
 export const closeLoopbackPort: FlagRow = {

@@ -1,5 +1,5 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { withSource, choiceOf } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { withSource, choiceOf } from '../../pkg/cluster/model/settings/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';

@@ -1,10 +1,10 @@
 /** `coxswain node-image`. */
 import { writeFile } from 'node:fs/promises';
 import { replaceFile } from '../../pkg/base/files/replace-file.ts';
-import { cacheFiles, cacheOf, defaultStateDirectory } from '../../pkg/cluster-model/state/layout.ts';
+import { cacheFiles, cacheOf, defaultStateDirectory } from '../../pkg/cluster/model/state/layout.ts';
 import { buildNodeImage } from '../../pkg/cluster/drivers/docker/image-recipe.ts';
 import { withImageCache } from '../../pkg/cluster/operations/image-cache.ts';
-import { ignoreStateInGit } from '../../pkg/host/git-ignore.ts';
+import { ignoreStateInGit } from '../../pkg/cluster/host/git-ignore.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { builtInCommand } from '../../pkg/host/built-in-kubectl.ts';
+import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import type { Session } from './session.ts';
 
 /** Starts the process that serves the link. It outlives this command. Returns undefined if it fails. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { parseConfig } from '../../pkg/cluster-model/settings/config-file.ts';
+import { parseConfig } from '../../pkg/cluster/model/settings/config-file.ts';
 import { parseCommandLine } from './command-line.ts';
 import { commands } from './commands.ts';
 

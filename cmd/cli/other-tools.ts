@@ -1,5 +1,5 @@
 /** Recognizes the commands and flags of k3d and minikube, for which the manual has a table. */
-import { otherToolsAdvice } from '../../pkg/cluster-model/settings/other-tools-advice.ts';
+import { otherToolsAdvice } from '../../pkg/cluster/model/settings/other-tools-advice.ts';
 
 const k3dCommands = 'cluster node registry config edit';
 const minikubeCommands = `addons ip service mount profile podman-env pause unpause cache cp ssh ssh-key ssh-host

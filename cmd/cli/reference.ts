@@ -1,6 +1,6 @@
 import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { OptionTable } from '../../pkg/base/options.ts';
-import { settingRows } from '../../pkg/cluster-model/settings/cluster-spec.ts';
+import { settingRows } from '../../pkg/cluster/model/settings/cluster-spec.ts';
 import { checkOperatorOptions } from '../check-operator/options.ts';
 import { controlPlaneOptions } from '../control-plane/options.ts';
 import { components, tools } from '../coxswain/subcommands.ts';

@@ -2,8 +2,8 @@
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
-import { isKeepEnvironment } from '../../pkg/cluster-model/config/cluster-settings.ts';
-import { notRunningError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
+import { isKeepEnvironment } from '../../pkg/cluster/model/config/cluster-settings.ts';
+import { notRunningError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
 import { reportFailure } from '../../pkg/cluster/operations/report-failure.ts';
 import { keepCluster } from '../../pkg/cluster/temporary/keep-cluster.ts';
 import type { CommandLine } from './command-line.ts';

@@ -2,20 +2,20 @@ import { chownSync, existsSync } from 'node:fs';
 import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { privilegedPortsFix } from '../../pkg/cluster/host-ports.ts';
 import type { RunningCluster } from '../../pkg/cluster/cluster.ts';
-import { invokingUser } from '../../pkg/host/host-user.ts';
-import { protectStateDirectory } from '../../pkg/host/private-state.ts';
+import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
+import { protectStateDirectory } from '../../pkg/cluster/host/private-state.ts';
 import { mountOwnersNotice } from '../../pkg/cluster/operations/mount-owners.ts';
 import { notices, dashboardLine } from '../../pkg/cluster/operations/print-status.ts';
 import type { Session } from './session.ts';
-import { findExecutable } from '../../pkg/host/find-executable.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { kubeconfigOf } from '../../pkg/cluster-model/state/layout.ts';
+import { kubeconfigOf } from '../../pkg/cluster/model/state/layout.ts';
 import type { CreatedCluster, CreateRequest } from '../../pkg/cluster/create.ts';
 import type { ClusterLocation } from '../../pkg/cluster/directories.ts';
 import { contextNames } from '../../pkg/cluster/contexts/cluster-context.ts';
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { WorkloadsNotReadyError } from '../../pkg/cluster/readiness/wait-for-pods.ts';
-import { tunnelWarning, updateTunnel } from '../../pkg/host-network/tunnel/tunnel.ts';
+import { tunnelWarning, updateTunnel } from '../../pkg/cluster/network/tunnel/tunnel.ts';
 
 type StartedCluster = RunningCluster & Partial<Pick<CreatedCluster, 'choice'>>;
 

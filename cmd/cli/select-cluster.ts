@@ -1,8 +1,8 @@
 /** Translates the words that name a cluster. pkg/cluster/select.ts has the rule. */
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { parseDriver, type DriverName } from '../../pkg/cluster-model/contracts/driver-features.ts';
-import { withSource } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { parseDriver, type DriverName } from '../../pkg/cluster/model/contracts/driver-features.ts';
+import { withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import type { Clusters } from '../../pkg/cluster/clusters.ts';
 import { clusterTitle, isPath, type ClusterLocation } from '../../pkg/cluster/directories.ts';
@@ -10,7 +10,7 @@ import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
 import { selectCluster as select } from '../../pkg/cluster/select.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
-import { hasCluster } from '../../pkg/cluster-model/state/cluster-record.ts';
+import { hasCluster } from '../../pkg/cluster/model/state/cluster-record.ts';
 
 export interface Selected extends ClusterLocation {
   readonly cluster: LocalCluster;

@@ -3,8 +3,8 @@ import {
   specOf,
   type ClusterSpec,
   type SettingRow,
-} from '../../pkg/cluster-model/settings/cluster-spec.ts';
-import { withSource, hostPathOf } from '../../pkg/cluster-model/settings/spec-values.ts';
+} from '../../pkg/cluster/model/settings/cluster-spec.ts';
+import { withSource, hostPathOf } from '../../pkg/cluster/model/settings/spec-values.ts';
 import type { CommandLine, FlagRow } from './command-line.ts';
 
 function defaultSentence({ default: value }: SettingRow): string {

@@ -1,6 +1,6 @@
 /** The commands that tell a program about a running cluster. */
 import { gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
-import { hostnameOfNode } from '../../pkg/cluster-model/contracts/topology.ts';
+import { hostnameOfNode } from '../../pkg/cluster/model/contracts/topology.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { statusText } from '../../pkg/cluster/operations/print-status.ts';
 import { publishedPorts, publishedUrl } from '../../pkg/cluster/operations/published-ports.ts';

@@ -11,12 +11,12 @@ import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
-import type { ControlPlaneOptions, Snapshot } from '../../pkg/embedded/control-plane.ts';
-import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/kubeconfig-file.ts';
-import { checkSaveFile, writeSaveFile } from '../../pkg/embedded/server/save-file.ts';
+import type { ControlPlaneOptions, Snapshot } from '../../pkg/libraries/embedded/control-plane.ts';
+import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/libraries/embedded/server/kubeconfig-file.ts';
+import { checkSaveFile, writeSaveFile } from '../../pkg/libraries/embedded/server/save-file.ts';
 import { controlPlaneOptions } from './options.ts';
-import { ControlPlaneServer } from '../../pkg/embedded/server/control-plane-server.ts';
-import { openState } from '../../pkg/snapshot/state/read-state.ts';
+import { ControlPlaneServer } from '../../pkg/libraries/embedded/server/control-plane-server.ts';
+import { openState } from '../../pkg/libraries/saved-state/read-state.ts';
 
 const outputs = ['text', 'json'];
 

@@ -11,11 +11,11 @@ import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { KubeconfigError } from '../../pkg/client/kubeconfig.ts';
-import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
-import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { dashboardUrl } from '../../pkg/dashboard/server/dashboard-url.ts';
-import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
-import { RecordingBackend } from '../../pkg/dashboard/server/recording-backend.ts';
+import { loadDashboardFiles } from '../../pkg/tools/dashboard/server/static-files.ts';
+import { KubeconfigBackend } from '../../pkg/tools/dashboard/server/kubeconfig-backend.ts';
+import { dashboardUrl } from '../../pkg/tools/dashboard/server/dashboard-url.ts';
+import { DashboardServer } from '../../pkg/tools/dashboard/server/dashboard-server.ts';
+import { RecordingBackend } from '../../pkg/tools/dashboard/server/recording-backend.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const optionRows: readonly OptionRow[] = [

@@ -1,5 +1,5 @@
 import { OptionError } from '../../pkg/base/options.ts';
-import { severities, type Severity } from '../../pkg/diagnosis/model/severity.ts';
+import { severities, type Severity } from '../../pkg/tools/diagnosis/model/severity.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import { connectionFlags } from '../../pkg/kubectl/flags/flag-sets.ts';
 import { duration, on, text } from '../../pkg/kubectl/flags/flag.ts';

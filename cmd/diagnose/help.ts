@@ -1,4 +1,4 @@
-import { severities } from '../../pkg/diagnosis/model/severity.ts';
+import { severities } from '../../pkg/tools/diagnosis/model/severity.ts';
 
 export const diagnoseDescription = `Explain why workloads, Services, Ingresses or nodes do not work. It reads any
 cluster through your kubeconfig, and changes nothing. The exit code is 0 without

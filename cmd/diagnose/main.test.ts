@@ -10,8 +10,8 @@ import type { ApiClient } from '../../pkg/client/api-client.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { pods, services } from '../../pkg/client/resources.ts';
-import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
-import { diagnose, diagnoseOnFailure } from '../../pkg/recording/diagnose-on-failure.ts';
+import { startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
+import { diagnose, diagnoseOnFailure } from '../../pkg/tools/recording/diagnose-on-failure.ts';
 import { main } from './main.ts';
 
 const directory = temporaryDirectory('diagnose-');

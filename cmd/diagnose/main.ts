@@ -1,9 +1,9 @@
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
-import { diagnoseCluster } from '../../pkg/diagnosis/client/diagnose-cluster.ts';
-import { diagnosisJson, escapeControls, formatDiagnosis } from '../../pkg/diagnosis/client/findings.ts';
-import { reachesSeverity, type Severity } from '../../pkg/diagnosis/model/severity.ts';
+import { diagnoseCluster } from '../../pkg/tools/diagnosis/client/diagnose-cluster.ts';
+import { diagnosisJson, escapeControls, formatDiagnosis } from '../../pkg/tools/diagnosis/client/findings.ts';
+import { reachesSeverity, type Severity } from '../../pkg/tools/diagnosis/model/severity.ts';
 import type { Flags } from '../../pkg/kubectl/flags/flags.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';

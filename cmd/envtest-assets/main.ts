@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
-import { cacheDirectory } from '../../pkg/host/host-user.ts';
+import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import path from 'node:path';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import { assetDirectory, writeScripts } from '../../pkg/embedded/envtest/asset-directory.ts';
-import { assetScripts } from '../../pkg/embedded/envtest/asset-scripts.ts';
+import { assetDirectory, writeScripts } from '../../pkg/libraries/embedded/envtest/asset-directory.ts';
+import { assetScripts } from '../../pkg/libraries/embedded/envtest/asset-scripts.ts';
 import { envtestAssetsOptions } from './options.ts';
-import { nodejsSetupLines } from '../../pkg/host/own-nodejs.ts';
+import { nodejsSetupLines } from '../../pkg/cluster/host/own-nodejs.ts';
 
 /** Prefers start.cjs, which loads a single component and starts faster than the combined bundle. */
 function startFile(): string {

@@ -1,6 +1,6 @@
 import type { OptionTable } from '../../pkg/base/options.ts';
 import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
-import { controllersVariable } from '../../pkg/embedded/envtest/asset-scripts.ts';
+import { controllersVariable } from '../../pkg/libraries/embedded/envtest/asset-scripts.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const envtestAssetsOptions: OptionTable = {

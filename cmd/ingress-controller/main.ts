@@ -78,7 +78,7 @@ export const optionRows: readonly OptionRow[] = [
 
 /** The default certificate, for hosts without their own. The PKI code is loaded when the first Ingress needs it. */
 async function makeCertificate(nowMs: number): Promise<Certificate> {
-  const { createSelfSigned } = await import('../../pkg/pki/certificates.ts');
+  const { createSelfSigned } = await import('../../pkg/base/pki/certificates.ts');
   const { cert, key } = await createSelfSigned('coxswain-ingress', nowMs);
   return { pem: cert + key, hosts: [] };
 }

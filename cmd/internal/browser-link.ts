@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { serveOneTimeLink } from '../../pkg/dashboard/server/one-time-link.ts';
+import { serveOneTimeLink } from '../../pkg/tools/dashboard/server/one-time-link.ts';
 
 /** A browser's first start can be slow. */
 const lifetimeMs = 120_000;

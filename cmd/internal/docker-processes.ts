@@ -4,22 +4,22 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { BuildCache } from '../../pkg/builder/build-cache.ts';
-import { connectToService } from '../../pkg/builder/engine-client.ts';
+import { BuildCache } from '../../pkg/cluster/builder/build-cache.ts';
+import { connectToService } from '../../pkg/cluster/builder/engine-client.ts';
 import { forwardBuildEngine, serveBuildRelay } from '../../pkg/cluster/drivers/docker/build-relay.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { offerHost } from '../../pkg/cluster/drivers/docker/offer-host.ts';
 import { relayToHost } from '../../pkg/cluster/drivers/docker/relay-to-host.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
+import { apiSocketServer } from '../../pkg/cluster/network/forwarding/api-socket.ts';
 import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
 import { EngineObjects } from '../../pkg/cluster/drivers/docker/engine-objects.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
-import { logRotation } from '../../pkg/host/own-log.ts';
+import { logRotation } from '../../pkg/cluster/host/own-log.ts';
 import { TiltCluster } from '../../pkg/cluster/contexts/tilt-cluster.ts';
-import { forwarderFiles } from '../../pkg/cluster-model/state/layout.ts';
-import { isInContainer } from '../../pkg/host/user-namespace.ts';
+import { forwarderFiles } from '../../pkg/cluster/model/state/layout.ts';
+import { isInContainer } from '../../pkg/cluster/host/user-namespace.ts';
 import { joinStreams } from '../../pkg/base/join-streams.ts';
 
 /** Runs in a cluster's container, started by `forward`, and connects the host to the nodes. */

@@ -1,6 +1,6 @@
 import type { Options } from '../../pkg/base/options.ts';
-import { handOverPorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
-import type { TunnelPlan } from '../../pkg/host-network/tunnel/tunnel-plan.ts';
+import { handOverPorts } from '../../pkg/cluster/network/forwarding/forward-listen.ts';
+import type { TunnelPlan } from '../../pkg/cluster/network/tunnel/tunnel-plan.ts';
 
 const serve = async (options: Options): Promise<void> => (await import('./services.ts')).serve(options);
 
@@ -10,16 +10,19 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   'build-images': async (options) => (await import('./build-images.ts')).buildAllImages(options.optional('state-dir')),
   'check-components': async () => (await import('../cli/check-components.ts')).checkComponentsOfInput(),
   'checkpoint-agent': async ({ args: [, nodeName = '', criSocket] }) =>
-    (await import('../../pkg/cluster/checkpoint/agent/run-agent.ts')).runCheckpointAgent(nodeName, criSocket),
+    (await import('../../pkg/node/checkpoint/agent/run-agent.ts')).runCheckpointAgent(nodeName, criSocket),
   forward: serve,
   'export-images': async (options) =>
-    (await import('../../pkg/images/store/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
+    (await import('../../pkg/cluster/images/store/export-images.ts')).exportImages(
+      options.args.slice(1),
+      process.stdout,
+    ),
   listen: (options) => handOverPorts(options.args.slice(1)),
   'stop-pods': async (options) =>
-    (await import('../../pkg/cluster/modes/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
+    (await import('../../pkg/node/shutdown/run-stop-pods.ts')).runStopPods(options.args[1]),
   uplink: serve,
   'keep-tunnel': async ({ args: [, plan = ''] }) =>
-    (await import('../../pkg/host-network/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
+    (await import('../../pkg/cluster/network/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
   reap: async ({ args: [, stateDirectory = '', owner = ''] }) =>
     (await import('../../pkg/cluster/temporary/reaper.ts')).runReaper(stateDirectory, owner),
   agent: async () => (await import('../../pkg/cluster/container-agent.ts')).runAgent(),

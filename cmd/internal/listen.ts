@@ -1,8 +1,8 @@
 import { errorMessage } from '../../pkg/base/errors.ts';
-import type { PortMapping } from '../../pkg/cluster-model/config/port-mappings.ts';
-import { relayApiSocket } from '../../pkg/host-network/forwarding/api-socket.ts';
-import { handOverPorts, servePorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
-import { relayPorts, relayReady } from '../../pkg/host-network/forwarding/relay-ports.ts';
+import type { PortMapping } from '../../pkg/cluster/model/config/port-mappings.ts';
+import { relayApiSocket } from '../../pkg/cluster/network/forwarding/api-socket.ts';
+import { handOverPorts, servePorts } from '../../pkg/cluster/network/forwarding/forward-listen.ts';
+import { relayPorts, relayReady } from '../../pkg/cluster/network/forwarding/relay-ports.ts';
 
 async function relay(run: (onReady: () => void) => Promise<void>): Promise<void> {
   const print = (line: string): void => void process.stdout.write(`${line}\n`);

@@ -11,32 +11,32 @@ import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { HostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { sandboxPid } from '../../pkg/host/sandbox-process.ts';
-import type { LinkDirectories } from '../../pkg/host-network/uplink/cluster-links.ts';
-import { nodeResolver } from '../../pkg/host-network/uplink/node-resolver.ts';
-import { socketsFromHost, socketsInSandbox } from '../../pkg/host-network/uplink/sandbox-sockets.ts';
-import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/host-network/uplink/image-host.ts';
-import { Uplink } from '../../pkg/host-network/uplink/uplink.ts';
-import { apiSocketServer } from '../../pkg/host-network/forwarding/api-socket.ts';
-import type { Target } from '../../pkg/host-network/forwarding/forward-plan.ts';
-import { socketForwarder } from '../../pkg/host-network/forwarding/forward.ts';
-import { logRotation } from '../../pkg/host/own-log.ts';
-import { layoutRegistry } from '../../pkg/images/registry/layout-registry.ts';
-import { LocalRegistry } from '../../pkg/images/registry/local-registry.ts';
-import { hostNetworkFd, openHostPorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
-import { ServiceForwarder } from '../../pkg/host-network/forwarding/forward-services.ts';
-import { uplinkForwarder } from '../../pkg/host-network/uplink/forward-uplink.ts';
+import { sandboxPid } from '../../pkg/cluster/host/sandbox-process.ts';
+import type { LinkDirectories } from '../../pkg/cluster/network/uplink/cluster-links.ts';
+import { nodeResolver } from '../../pkg/cluster/network/uplink/node-resolver.ts';
+import { socketsFromHost, socketsInSandbox } from '../../pkg/cluster/network/uplink/sandbox-sockets.ts';
+import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/cluster/network/uplink/image-host.ts';
+import { Uplink } from '../../pkg/cluster/network/uplink/uplink.ts';
+import { apiSocketServer } from '../../pkg/cluster/network/forwarding/api-socket.ts';
+import type { Target } from '../../pkg/cluster/network/forwarding/forward-plan.ts';
+import { socketForwarder } from '../../pkg/cluster/network/forwarding/forward.ts';
+import { logRotation } from '../../pkg/cluster/host/own-log.ts';
+import { layoutRegistry } from '../../pkg/cluster/images/registry/layout-registry.ts';
+import { LocalRegistry } from '../../pkg/cluster/images/registry/local-registry.ts';
+import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/network/forwarding/forward-listen.ts';
+import { ServiceForwarder } from '../../pkg/cluster/network/forwarding/forward-services.ts';
+import { uplinkForwarder } from '../../pkg/cluster/network/uplink/forward-uplink.ts';
 import {
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
   gatewayRegistryPort,
-} from '../../pkg/host-network/uplink/registry-config.ts';
-import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
-import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
-import type { DashboardState } from '../../pkg/cluster-model/state/formats.ts';
-import { sandboxFiles, sandboxLog, sandboxLogs } from '../../pkg/cluster-model/state/layout.ts';
+} from '../../pkg/cluster/network/uplink/registry-config.ts';
+import { findDashboardBundle, StaticFiles } from '../../pkg/tools/dashboard/server/static-files.ts';
+import { KubeconfigBackend } from '../../pkg/tools/dashboard/server/kubeconfig-backend.ts';
+import { DashboardServer } from '../../pkg/tools/dashboard/server/dashboard-server.ts';
+import type { DashboardState } from '../../pkg/cluster/model/state/formats.ts';
+import { sandboxFiles, sandboxLog, sandboxLogs } from '../../pkg/cluster/model/state/layout.ts';
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {

@@ -24,7 +24,7 @@ import { nodeOutgoing } from '../../pkg/apiserver/outgoing/node-outgoing.ts';
 import type { ConfiguredEncryption, EncryptionDeps } from '../../pkg/apiserver/storage/encryption/encryption.ts';
 import { raftEndpoint } from '../../pkg/apiserver/routes/raft-endpoint.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
-import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
+import { loadDashboardFiles } from '../../pkg/tools/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
 import { optionRows } from './options.ts';
 import { present, proxyClient, securityWarnings } from './security-config.ts';

@@ -5,7 +5,7 @@ import { parseCidr } from '../../pkg/api/addresses.ts';
 import { ignoreErrno } from '../../pkg/base/errors.ts';
 import { formatIp, ipFamily } from '../../pkg/base/ip-address.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { createServingChain } from '../../pkg/pki/certificates.ts';
+import { createServingChain } from '../../pkg/base/pki/certificates.ts';
 
 export interface CertificateFiles {
   readonly certFile: string;

@@ -1,6 +1,6 @@
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import type { KeyPair } from '../../pkg/pki/certificates.ts';
+import type { KeyPair } from '../../pkg/base/pki/certificates.ts';
 import { inClusterConfig, loadKubeconfig, withServer, type ClientConfig } from '../../pkg/client/kubeconfig.ts';
 import { defaultOptions } from '../../pkg/controller/default-options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { HealthServer, type HealthServerOptions } from '../../pkg/base/http/health-server.ts';
 import type { Runnable } from '../../pkg/base/lifecycle.ts';
 import type { Options } from '../../pkg/base/options.ts';
-import { createSelfSigned } from '../../pkg/pki/certificates.ts';
+import { createSelfSigned } from '../../pkg/base/pki/certificates.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { runLeaderElection } from '../../pkg/client/leader-election.ts';
 import { delegatedAccess } from './access.ts';

@@ -22,7 +22,7 @@ import { StepSender } from '../../pkg/client/step-sender.ts';
 import { Informer, keepLabels } from '../../pkg/client/informer.ts';
 import { loadKubeconfig, withServer } from '../../pkg/client/kubeconfig.ts';
 import { endpointSlices, nodes, services } from '../../pkg/client/resources.ts';
-import { runSystemCommand } from '../../pkg/iptables/iptables.ts';
+import { runSystemCommand } from '../../pkg/base/iptables/iptables.ts';
 import { healthReport } from '../../pkg/proxy/health-report.ts';
 import { applyKernelValues, kernelValues, withKernelsOwn } from '../../pkg/proxy/kernel-settings.ts';
 import { rulesVersion, rulesVersionPath } from '../../pkg/proxy/rules-version.ts';

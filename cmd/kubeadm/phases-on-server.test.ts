@@ -1,6 +1,6 @@
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { secrets, storageClasses } from '../../pkg/client/resources.ts';
-import { startControlPlane, type ControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { startControlPlane, type ControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import { ClusterSession } from '../../pkg/kubeadm/cluster/session.ts';
 import type { InitContext } from '../../pkg/kubeadm/init/init-context.ts';
 import { initPhases } from '../../pkg/kubeadm/init/init-phases.ts';

@@ -8,7 +8,7 @@ import { readOrUndefined } from '../../pkg/client/client-error.ts';
 import { metricsApiName, metricsApiService } from '../../pkg/client/metrics-api-service.ts';
 import type { ApiObject, ObjectKey, Resource } from '../../pkg/client/resource.ts';
 import { apiServices, customResourceDefinitions } from '../../pkg/client/resources.ts';
-import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import { groupSnapshotDefinitions } from '../../pkg/kubeadm/cluster/group-snapshot-crds.ts';
 import { keepChanges } from '../../pkg/kubeadm/cluster/preserve-changes.ts';
 import { snapshotDefinitions } from '../../pkg/kubeadm/cluster/snapshot-crds.ts';

@@ -8,7 +8,7 @@ import { CredentialFiles } from '../../pkg/client/credentials.ts';
 import { Http1Transport } from '../../pkg/client/http1-transport.ts';
 import { TlsTransport } from '../../pkg/client/http2-transport.ts';
 import type { Transport } from '../../pkg/client/transport.ts';
-import { createIdentity } from '../../pkg/embedded/identity.ts';
+import { createIdentity } from '../../pkg/libraries/embedded/identity.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
 import type { ExtendedTerminal } from '../../pkg/kubectl/terminal.ts';
 

@@ -4,10 +4,10 @@ import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import type { CommandTable } from '../../pkg/kubectl/command.ts';
 import { commands } from '../../pkg/kubectl/commands.ts';
-import { createCa } from '../../pkg/pki/certificates.ts';
+import { createCa } from '../../pkg/base/pki/certificates.ts';
 import { runInProcess } from './main.ts';
 
 const directory = temporaryDirectory('kubectl-dry-run-');

@@ -7,7 +7,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import { findPlugin, runPlugin } from '../../pkg/kubectl/host/plugins.ts';
 import { runInProcess } from './main.ts';
 

@@ -4,7 +4,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { linux, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import { runInProcess } from './main.ts';
 import { allowsCredentialPlugin, readPreferences, withDefaultFlags } from './preferences.ts';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { readYamlDocuments } from '../../pkg/api/yaml/read-yaml.ts';
 import { errorMessage, unlessThrown } from '../../pkg/base/errors.ts';
 import { isJsonObject, type JsonObject, jsonObjects, textOrEmpty } from '../../pkg/base/json.ts';
-import { findExecutable } from '../../pkg/host/find-executable.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { commands } from '../../pkg/kubectl/commands.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import { findCommand, type FoundCommand } from '../../pkg/kubectl/find-command.ts';

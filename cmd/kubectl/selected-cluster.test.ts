@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { stateFiles } from '../../pkg/cluster-model/state/layout.ts';
+import { stateFiles } from '../../pkg/cluster/model/state/layout.ts';
 import { selectKubeconfig } from './selected-cluster.ts';
 
 let home: string;

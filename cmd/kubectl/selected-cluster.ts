@@ -3,14 +3,14 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { ClusterError } from '../../pkg/cluster-model/contracts/cluster-error.ts';
-import { hasCluster } from '../../pkg/cluster-model/state/cluster-record.ts';
-import { kubeconfigOf, stateFiles } from '../../pkg/cluster-model/state/layout.ts';
+import { ClusterError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
+import { hasCluster } from '../../pkg/cluster/model/state/cluster-record.ts';
+import { kubeconfigOf, stateFiles } from '../../pkg/cluster/model/state/layout.ts';
 import { currentCluster } from '../../pkg/cluster/contexts/current-cluster.ts';
 import { kubeconfigFiles } from '../../pkg/cluster/contexts/user-kubeconfig.ts';
 import { ClusterDirectories, clusterTitle, type ClusterLocation } from '../../pkg/cluster/directories.ts';
 import { environmentCluster, selectCluster } from '../../pkg/cluster/select.ts';
-import type { Environment } from '../../pkg/host/host-user.ts';
+import type { Environment } from '../../pkg/cluster/host/host-user.ts';
 
 /** These commands of kubectl have a --name of their own. */
 const commandsWithName = ['autoscale', 'expose'];

@@ -9,7 +9,7 @@ import { Informer } from '../../pkg/client/informer.ts';
 import type { ApiObject, Resource } from '../../pkg/client/resource.ts';
 import { configMaps, deployments, events, persistentVolumeClaims } from '../../pkg/client/resources.ts';
 import { persistentVolumes, pods } from '../../pkg/client/resources.ts';
-import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import type { PersistentVolume, Pod } from '../../pkg/generated/types/core-v1.ts';
 import { localPathKey, localPathObjects } from '../../pkg/kubeadm/cluster/local-path-addon.ts';
 import { ensure } from '../../pkg/kubeadm/connections/api.ts';

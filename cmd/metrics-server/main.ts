@@ -7,7 +7,7 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
-import { createSelfSigned } from '../../pkg/pki/certificates.ts';
+import { createSelfSigned } from '../../pkg/base/pki/certificates.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { Informer } from '../../pkg/client/informer.ts';

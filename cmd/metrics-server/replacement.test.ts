@@ -7,7 +7,7 @@ import { SeededRandom } from '../../pkg/base/random.ts';
 import { ApiClient } from '../../pkg/client/api-client.ts';
 import { metricsApiName, metricsApiService } from '../../pkg/client/metrics-api-service.ts';
 import { apiServices, deployments } from '../../pkg/client/resources.ts';
-import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
 import { metricsServerObjects, metricsWorkload } from '../../pkg/kubeadm/cluster/metrics-addon.ts';
 import { migrateMetricsServer } from '../../pkg/kubeadm/upgrade/migrations/metrics-server-names.ts';
 import { startingOnDemand } from '../../pkg/kubeadm/cluster/on-demand.ts';

@@ -11,7 +11,7 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { Informer } from '../../pkg/client/informer.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { nodes } from '../../pkg/client/resources.ts';
-import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
+import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/base/iptables/iptables.ts';
 import { announcer } from '../../pkg/addons/pod-network/announcer.ts';
 import { BurstLimiter } from '../../pkg/addons/pod-network/burst-limiter.ts';
 import { cniNetworkName } from '../../pkg/addons/pod-network/cni-config.ts';

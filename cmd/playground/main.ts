@@ -5,7 +5,7 @@ import { errorCode, errorMessage } from '../../pkg/base/errors.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions } from '../../pkg/base/options.ts';
-import { findSite, SiteServer, siteRoot } from '../../pkg/playground/browser/site-server.ts';
+import { findSite, SiteServer, siteRoot } from '../../pkg/tools/playground/browser/site-server.ts';
 import { playgroundOptions, usualPort } from './options.ts';
 
 async function listenAt(port: number): Promise<Server> {

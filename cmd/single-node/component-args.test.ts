@@ -7,8 +7,8 @@ import { silentLogger } from '../../pkg/base/log.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
-import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
-import { parseComponentArg } from '../../pkg/cluster-model/settings/spec-values.ts';
+import { startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
+import { parseComponentArg } from '../../pkg/cluster/model/settings/spec-values.ts';
 import { controlPlaneSettings } from './component-args.ts';
 
 const settingsOf = (...flags: readonly string[]) => controlPlaneSettings(flags.map(parseComponentArg), '1.36');

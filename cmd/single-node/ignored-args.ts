@@ -7,7 +7,7 @@ import {
   componentNames,
   type ComponentArg,
   type ComponentName,
-} from '../../pkg/cluster-model/config/component-settings.ts';
+} from '../../pkg/cluster/model/config/component-settings.ts';
 import { optionsOfArgs } from '../cli/component-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';

@@ -1,4 +1,4 @@
-import type { NodeMains } from '../../pkg/cluster/modes/quick/node/node-components.ts';
+import type { NodeMains } from '../../pkg/node/quick/node-components.ts';
 import { main as proxy } from '../kube-proxy/main.ts';
 import { main as kubelet } from '../kubelet/main.ts';
 import { main as network } from '../node-network/main.ts';

@@ -4,7 +4,7 @@ import { nodeVersionFile } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import type { NodeSettings } from '../../pkg/cluster/modes/quick/node/node-components.ts';
+import type { NodeSettings } from '../../pkg/node/quick/node-components.ts';
 import { extraArgsOf, rangesOfOptions } from './options.ts';
 
 export function requestedVersion(options: Options): KubernetesVersion | undefined {

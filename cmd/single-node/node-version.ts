@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Options } from '../../pkg/base/options.ts';
-import { openNodeFile } from '../../pkg/snapshot/node/open-node.ts';
+import { openNodeFile } from '../../pkg/node/saved/open-node.ts';
 import { requestedVersion, workerVersion } from './node-settings.ts';
 import { extraArgsOf } from './options.ts';
 

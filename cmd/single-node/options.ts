@@ -5,9 +5,9 @@ import {
   parseRangeList,
   rangesOf,
   type ClusterRanges,
-} from '../../pkg/cluster-model/config/address-ranges.ts';
-import { type ComponentArg, fastTimersArgs } from '../../pkg/cluster-model/config/component-settings.ts';
-import { defaultNodeName } from '../../pkg/cluster-model/config/quick-node.ts';
+} from '../../pkg/cluster/model/config/address-ranges.ts';
+import { type ComponentArg, fastTimersArgs } from '../../pkg/cluster/model/config/component-settings.ts';
+import { defaultNodeName } from '../../pkg/cluster/model/config/quick-node.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 
 export const apiPort = 6443;

@@ -10,12 +10,12 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { deployments, services } from '../../pkg/client/resources.ts';
 import { watchUntil } from '../../pkg/client/watch-until.ts';
-import { createMetricsServer } from '../../pkg/cluster/modes/quick/node/add-ons.ts';
-import { grantNodeNetwork, nodeKubeconfig } from '../../pkg/cluster/modes/quick/node/node-credentials.ts';
-import { adminKubeconfig } from '../../pkg/embedded/admin-kubeconfig.ts';
-import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
-import { createIdentity } from '../../pkg/embedded/identity.ts';
-import { ObjectPacker } from '../../pkg/snapshot/state/packed-objects.ts';
+import { createMetricsServer } from '../../pkg/node/quick/add-ons.ts';
+import { grantNodeNetwork, nodeKubeconfig } from '../../pkg/node/quick/node-credentials.ts';
+import { adminKubeconfig } from '../../pkg/libraries/embedded/admin-kubeconfig.ts';
+import { startControlPlane } from '../../pkg/libraries/embedded/control-plane.ts';
+import { createIdentity } from '../../pkg/libraries/embedded/identity.ts';
+import { ObjectPacker } from '../../pkg/libraries/saved-state/packed-objects.ts';
 
 const address = '127.0.0.1';
 const timeoutMs = 60_000;

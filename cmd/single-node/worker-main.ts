@@ -1,7 +1,7 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
-import { runWorker } from '../../pkg/cluster/modes/quick/node/node-components.ts';
+import { runWorker } from '../../pkg/node/quick/node-components.ts';
 import { runProgram } from '../coxswain/run-program.ts';
 import { nodeMains } from './node-mains.ts';
 import { nodeSettingsOf, recordNodeVersion, workerVersion } from './node-settings.ts';

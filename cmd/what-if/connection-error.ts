@@ -1,6 +1,6 @@
 import { ClientError } from '../../pkg/client/client-error.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
-import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
+import { CopyError } from '../../pkg/tools/what-if/copy/copy-error.ts';
 import { defaultServer } from '../../pkg/kubectl/host/connection.ts';
 
 const noCluster = `no cluster is configured, and the default server ${defaultServer} is unreachable

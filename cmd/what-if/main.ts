@@ -6,17 +6,17 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
-import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
-import { CommandError } from '../../pkg/what-if/simulate-command.ts';
-import { isClean, outcomeJson } from '../../pkg/what-if/outcome/outcome.ts';
-import { printOutcome } from '../../pkg/what-if/outcome/print-outcome.ts';
-import type { CommandEnvironment } from '../../pkg/what-if/simulation/simulation.ts';
-import { whatIf } from '../../pkg/what-if/what-if.ts';
+import { CopyError } from '../../pkg/tools/what-if/copy/copy-error.ts';
+import { CommandError } from '../../pkg/tools/what-if/simulate-command.ts';
+import { isClean, outcomeJson } from '../../pkg/tools/what-if/outcome/outcome.ts';
+import { printOutcome } from '../../pkg/tools/what-if/outcome/print-outcome.ts';
+import type { CommandEnvironment } from '../../pkg/tools/what-if/simulation/simulation.ts';
+import { whatIf } from '../../pkg/tools/what-if/what-if.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { withServerAddress } from './connection-error.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
-import { help, parseArguments } from '../../pkg/what-if/arguments.ts';
+import { help, parseArguments } from '../../pkg/tools/what-if/arguments.ts';
 import { withSelectedKubeconfig } from '../kubectl/selected-cluster.ts';
 
 /** A pod is unschedulable, is not created or cannot be evicted. */

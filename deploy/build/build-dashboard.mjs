@@ -25,14 +25,14 @@ function sourceAddress() {
 
 /** Replacements for the Node.js modules that kube-proxy's rule renderer and the terminal's shell import. */
 export const dashboardAlias = {
-  'node:crypto': './pkg/dashboard/routing/browser-crypto.ts',
-  'node:events': './pkg/playground/browser/shims/events.ts',
+  'node:crypto': './pkg/tools/dashboard/routing/browser-crypto.ts',
+  'node:events': './pkg/tools/playground/browser/shims/events.ts',
 };
 
 export async function buildDashboard() {
   rmSync('dist/dashboard', { recursive: true, force: true });
   await build({
-    entryPoints: [{ in: 'pkg/dashboard/view/main.tsx', out: 'page' }],
+    entryPoints: [{ in: 'pkg/tools/dashboard/view/main.tsx', out: 'page' }],
     outdir: 'dist/dashboard',
     bundle: true,
     splitting: true,
@@ -42,10 +42,10 @@ export async function buildDashboard() {
     minify: true,
     legalComments: 'none',
     logLevel: 'warning',
-    tsconfig: 'pkg/dashboard/tsconfig.json',
+    tsconfig: 'pkg/tools/dashboard/tsconfig.json',
     alias: dashboardAlias,
     define: { 'process.env.NODE_ENV': '"production"', sourceAddress: JSON.stringify(sourceAddress()) },
   });
-  copyFileSync('pkg/dashboard/view/index.html', 'dist/dashboard/index.html');
+  copyFileSync('pkg/tools/dashboard/view/index.html', 'dist/dashboard/index.html');
   if (existsSync('dist/coxswain')) packDashboard();
 }

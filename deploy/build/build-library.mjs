@@ -19,12 +19,15 @@ export async function buildLibrary() {
     build({
       ...options,
       inject: realTimers,
-      entryPoints: { index: 'pkg/cluster/library.ts', testcontainers: 'pkg/cluster/testcontainers/library.ts' },
+      entryPoints: {
+        index: 'pkg/libraries/start-cluster/library.ts',
+        testcontainers: 'pkg/libraries/testcontainers/library.ts',
+      },
     }),
-    build({ ...options, entryPoints: { testing: 'pkg/embedded/compiled/entry.ts' } }),
+    build({ ...options, entryPoints: { testing: 'pkg/libraries/embedded/compiled/entry.ts' } }),
     build({
       ...nodeBundle,
-      entryPoints: { 'testing/load': 'pkg/embedded/compiled/load.ts' },
+      entryPoints: { 'testing/load': 'pkg/libraries/embedded/compiled/load.ts' },
       // This file runs only as a bundle, and gives the bundle's own module to the library.
       logOverride: { 'commonjs-variable-in-esm': 'silent' },
     }),
@@ -32,7 +35,7 @@ export async function buildLibrary() {
       ...options,
       ...minified,
       inject: realTimers,
-      entryPoints: { 'testing/library': 'pkg/embedded/library.ts' },
+      entryPoints: { 'testing/library': 'pkg/libraries/embedded/library.ts' },
     }),
     buildDeclarations(),
   ]);

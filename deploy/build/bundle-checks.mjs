@@ -13,10 +13,10 @@ const locationAwareSources = new Set([
   'cmd/envtest-assets/main.ts',
   'cmd/kube-apiserver/main.ts',
   'cmd/playground/main.ts',
-  'pkg/host-network/forwarding/forward-listen.ts',
-  'pkg/host/package-directory.ts',
-  'pkg/embedded/compiled/entry.ts',
-  'pkg/embedded/compiled/load.ts',
+  'pkg/cluster/network/forwarding/forward-listen.ts',
+  'pkg/cluster/host/package-directory.ts',
+  'pkg/libraries/embedded/compiled/entry.ts',
+  'pkg/libraries/embedded/compiled/load.ts',
   'pkg/etcd/token/bcrypt-worker.ts',
 ]);
 

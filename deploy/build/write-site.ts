@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { build } from 'esbuild';
-import { securityPolicy } from '../../pkg/dashboard/server/static-files.ts';
-import { bundleWorker } from '../../pkg/playground/browser/bundle-worker.ts';
+import { securityPolicy } from '../../pkg/tools/dashboard/server/static-files.ts';
+import { bundleWorker } from '../../pkg/tools/playground/browser/bundle-worker.ts';
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8).toUpperCase();
 
@@ -32,7 +32,7 @@ export async function writeSite(site: string): Promise<void> {
   const files = readdirSync(site);
   const version = hashOf(files.map((name) => readFileSync(`${site}/${name}`, 'utf8')).join(''));
   await build({
-    entryPoints: ['pkg/playground/browser/service-worker.ts'],
+    entryPoints: ['pkg/tools/playground/browser/service-worker.ts'],
     outfile: `${site}/offline.js`,
     bundle: true,
     minify: true,

@@ -3,7 +3,7 @@
 #
 # Runs containerd and dockerd in a root filesystem of their own, which has the three directories, and the files of the
 # tar archive on descriptor 3. NETWORK is the network namespace of RUN steps. Everything ends when the standard input
-# closes, or when a daemon exits. pkg/builder/engine/engine-process.ts starts it in the toolbox, as PID 1 of new
+# closes, or when a daemon exits. pkg/cluster/builder/engine/engine-process.ts starts it in the toolbox, as PID 1 of new
 # namespaces.
 #
 # This is shell because it calls pivot_root, and reaps processes.

@@ -2,7 +2,7 @@
 # Functions that create and join cgroups, for cgroup v1 and v2. Paths are relative to the current cgroup namespace.
 #
 # This is shell because its callers run before Node.js: the scripts that launch and initialize nodes and containers.
-# pkg/host/cgroups.ts freezes and removes cgroups.
+# pkg/cluster/host/cgroups.ts freezes and removes cgroups.
 
 in_user_namespace() {
   local count

@@ -3,7 +3,7 @@
 #
 # Gives the node its own copy of the shared layers of a container that is about to start in a user namespace. containerd
 # maps the IDs of the directory that contains those layers. A symbolic link leads out of that mount, so the files behind
-# it would have no owner. pkg/images/shared-layers creates the links.
+# it would have no owner. pkg/cluster/images/shared-layers creates the links.
 #
 # This is shell because Node.js can neither lock a directory nor exchange two entries.
 set -euo pipefail

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Rotates the log of a node's service. Sourced by supervise.sh and for the containerd of the node image.
 
-# pkg/host/own-log.ts has the same limit for the processes on the host.
+# pkg/cluster/host/own-log.ts has the same limit for the processes on the host.
 log_bytes_max=$((10 * 1024 * 1024))
 
 # rotate_log LOG: when LOG is too large, moves its end to LOG.1 and empties it. The standard output must be the

@@ -2,7 +2,7 @@
 # Usage: toolbox.sh ROOTFS PACKAGE STATE [--keep DIRECTORY]... COMMAND...
 #
 # Runs a command with the host's files, but with the /usr of ROOTFS. The host's own root is at /.host. Called by
-# pkg/host/toolbox.ts in a new mount namespace.
+# pkg/cluster/host/toolbox.ts in a new mount namespace.
 #
 # This is shell because it runs between unshare and exec, and calls pivot_root. The shell is the static BusyBox of
 # ROOTFS, which has mount and mkdir built in, so the host needs no tools.

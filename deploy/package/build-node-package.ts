@@ -1,7 +1,7 @@
 // node deploy/package/build-node-package.ts CACHE BUNDLE OUT [--fast]
 //
 // Writes OUT/coxswain-node-linux-ARCH-VERSION.tgz and prints its path. This npm package holds what
-// "coxswain internal build-images" has built in CACHE, and pkg/rootfs/node-package.ts describes its files. With --fast,
+// "coxswain internal build-images" has built in CACHE, and pkg/cluster/rootfs/node-package.ts describes its files. With --fast,
 // it is larger, but takes seconds instead of minutes.
 import { createReadStream, readFileSync, realpathSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
@@ -9,16 +9,16 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
-import { currentRootfs } from '../../pkg/host/rootfs.ts';
-import { writeBlob } from '../../pkg/images/oci/blob-writer.ts';
-import { isComponentImage } from '../../pkg/images/store/built-in-images.ts';
-import { exportImages } from '../../pkg/images/store/export-images.ts';
-import { importImages } from '../../pkg/images/node-images/import-images.ts';
-import { imageName, layoutImages } from '../../pkg/images/oci/layout-index.ts';
-import { layerType, OciLayout } from '../../pkg/images/oci/oci-layout.ts';
-import { blobFile, type Descriptor } from '../../pkg/images/oci/oci.ts';
-import { bundleRelease, provideNodeCommands } from '../../pkg/rootfs/bundle-files.ts';
-import { nodePackageName, type NodePackageManifest } from '../../pkg/rootfs/node-package.ts';
+import { currentRootfs } from '../../pkg/cluster/host/rootfs.ts';
+import { writeBlob } from '../../pkg/cluster/images/oci/blob-writer.ts';
+import { isComponentImage } from '../../pkg/cluster/images/store/built-in-images.ts';
+import { exportImages } from '../../pkg/cluster/images/store/export-images.ts';
+import { importImages } from '../../pkg/cluster/images/node-images/import-images.ts';
+import { imageName, layoutImages } from '../../pkg/cluster/images/oci/layout-index.ts';
+import { layerType, OciLayout } from '../../pkg/cluster/images/oci/oci-layout.ts';
+import { blobFile, type Descriptor } from '../../pkg/cluster/images/oci/oci.ts';
+import { bundleRelease, provideNodeCommands } from '../../pkg/cluster/rootfs/bundle-files.ts';
+import { nodePackageName, type NodePackageManifest } from '../../pkg/cluster/rootfs/node-package.ts';
 import { packFiles } from './npm-archive.ts';
 import { compressionFlags, runZstd, writeArchives } from './write-archives.ts';
 

@@ -1,8 +1,8 @@
 /** Divides directory trees among the archives of the node package, so that it holds each large file once. */
 import { createReadStream, lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import path from 'node:path';
-import { digestOfStream } from '../../pkg/images/oci/oci.ts';
-import type { TarEntry } from '../../pkg/images/oci/tar-stream.ts';
+import { digestOfStream } from '../../pkg/cluster/images/oci/oci.ts';
+import type { TarEntry } from '../../pkg/cluster/images/oci/tar-stream.ts';
 
 export type Entries = (readonly [name: string, entry: TarEntry])[];
 

@@ -5,16 +5,16 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { extract } from 'tar';
 import { resolveInRoot } from '../../pkg/base/files/resolve-in-root.ts';
-import type { CommandOptions } from '../../pkg/cluster-model/contracts/node.ts';
-import { hostArchitecture } from '../../pkg/host/architecture.ts';
-import { inParallel } from '../../pkg/host/in-parallel.ts';
-import { withOwnLibraries } from '../../pkg/host/rootfs.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
-import { OciLayout } from '../../pkg/images/oci/oci-layout.ts';
-import { blobFile } from '../../pkg/images/oci/oci.ts';
-import { tarStream } from '../../pkg/images/oci/tar-stream.ts';
-import type { PackedTrees } from '../../pkg/rootfs/node-package.ts';
-import { librariesOf, libraryDirectory } from '../../pkg/rootfs/rootfs-files.ts';
+import type { CommandOptions } from '../../pkg/cluster/model/contracts/node.ts';
+import { hostArchitecture } from '../../pkg/cluster/host/architecture.ts';
+import { inParallel } from '../../pkg/cluster/host/in-parallel.ts';
+import { withOwnLibraries } from '../../pkg/cluster/host/rootfs.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import { OciLayout } from '../../pkg/cluster/images/oci/oci-layout.ts';
+import { blobFile } from '../../pkg/cluster/images/oci/oci.ts';
+import { tarStream } from '../../pkg/cluster/images/oci/tar-stream.ts';
+import type { PackedTrees } from '../../pkg/cluster/rootfs/node-package.ts';
+import { librariesOf, libraryDirectory } from '../../pkg/cluster/rootfs/rootfs-files.ts';
 import { planArchives, type Entries, type Trees } from './plan-archives.ts';
 
 export interface ArchiveOptions {

@@ -1,5 +1,5 @@
 // Makes the system calls that it reads from standard input, and writes their results to standard output. Node.js cannot
-// make them itself, and a host may have no unshare, mount, ip or nft. pkg/host/probe chooses the calls.
+// make them itself, and a host may have no unshare, mount, ip or nft. pkg/cluster/host/probe chooses the calls.
 // build.sh compiles this file.
 
 static struct {

@@ -2,7 +2,7 @@
 # Usage: layers.sh link|copy|copy-built-in|store-built-in|unpack|merge ARGUMENT...
 #
 # Moves, links and copies unpacked layers. SOURCE, TARGET and SNAPSHOT are directories of containerd's snapshots. STORE
-# has the shared layers, and nodes mount it at STORE_ON_NODE. pkg/images/shared-layers/layer-commands.ts
+# has the shared layers, and nodes mount it at STORE_ON_NODE. pkg/cluster/images/shared-layers/layer-commands.ts
 # describes each operation.
 #
 # This is shell because only root of the nodes can read all of those files.

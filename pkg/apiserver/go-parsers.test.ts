@@ -2,7 +2,7 @@ import { sign } from 'node:crypto';
 import { readTime } from '../api/decode/scalars.ts';
 import { parseDay } from '../api/legacy-tokens.ts';
 import { parseTime } from '../api/meta/time.ts';
-import { generateKeysSync } from '../pki/keys.ts';
+import { generateKeysSync } from '../base/pki/keys.ts';
 import { responseOf } from './admission/webhook/review.ts';
 import { hasSigned } from './authentication/token-signature.ts';
 import { logQuery } from './streams/pod-location.ts';

@@ -2,7 +2,7 @@ import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from
 import { request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import { errorMessage } from '../base/errors.ts';
-import { verifyingAgent } from '../pki/verify-peer.ts';
+import { verifyingAgent } from '../base/pki/verify-peer.ts';
 import { connectionError } from './client-error.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 

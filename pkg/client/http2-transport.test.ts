@@ -14,7 +14,7 @@ import type { TLSSocket } from 'node:tls';
 import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import { createCa, createCertificate, type KeyPair } from '../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../base/pki/certificates.ts';
 import { SeededRandom } from '../base/random.ts';
 import { connectClient } from './connect-client.ts';
 import { CredentialFiles } from './credentials.ts';

@@ -3,7 +3,7 @@ import { connect, isIP } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { untilAborted } from '../base/signals.ts';
-import { connectVerified } from '../pki/verify-peer.ts';
+import { connectVerified } from '../base/pki/verify-peer.ts';
 import { connectionError } from './client-error.ts';
 import type { CredentialFiles } from './credentials.ts';
 import { Http1Transport } from './http1-transport.ts';

@@ -1,10 +1,10 @@
 /** A command talks only to nodes of its own release. These functions enforce that, and bring a cluster there. */
 import { advice, coxswain } from '../base/advice.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
-import { writeRecord } from '../cluster-model/state/cluster-record.ts';
-import type { ClusterRecord } from '../cluster-model/state/formats.ts';
-import { bundleRelease } from '../rootfs/bundle-files.ts';
+import { ClusterError } from './model/contracts/cluster-error.ts';
+import type { ClusterSpec } from './model/settings/cluster-spec.ts';
+import { writeRecord } from './model/state/cluster-record.ts';
+import type { ClusterRecord } from './model/state/formats.ts';
+import { bundleRelease } from './rootfs/bundle-files.ts';
 import type { ClusterBackend, ClusterHost } from './drivers/backend.ts';
 import { isOwnRelease, ownRelease } from './migrations/release.ts';
 import { checkMigrations, migrateLeftovers, runMigrations } from './migrations/run-migrations.ts';

@@ -1,7 +1,7 @@
 import { OptionError } from '../base/option-error.ts';
-import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
-import { builtInCommand } from '../host/built-in-kubectl.ts';
-import { mustRun } from '../host/run-command.ts';
+import type { ClusterSpec } from './model/settings/cluster-spec.ts';
+import { builtInCommand } from './host/built-in-kubectl.ts';
+import { mustRun } from './host/run-command.ts';
 
 /** What `coxswain internal check-components` prints. */
 export type ComponentCheckResult = { readonly warnings: readonly string[] } | { readonly error: string };

@@ -6,21 +6,21 @@ import { SystemClock } from '../base/clock.ts';
 import { attempt, errorMessage } from '../base/errors.ts';
 import { setDisposable } from '../base/files/disposable-files.ts';
 import { shellArgument } from '../base/shell/quote.ts';
-import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
+import type { BuildRequest, BuiltImage } from './builder/build-request.ts';
 import { requireCheckpointName, type CheckpointAction } from './checkpoint/contracts.ts';
-import { ClusterError, notRunningError } from '../cluster-model/contracts/cluster-error.ts';
-import { Progress } from '../cluster-model/contracts/progress.ts';
-import { hostnameOfNode } from '../cluster-model/contracts/topology.ts';
-import { requireFeatures, type DriverFeature } from '../cluster-model/contracts/driver-features.ts';
-import { internalServer } from '../cluster-model/contracts/internal-server.ts';
-import { changedLoopbackPorts, type LoopbackChange } from '../cluster-model/settings/loopback-change.ts';
+import { ClusterError, notRunningError } from './model/contracts/cluster-error.ts';
+import { Progress } from './model/contracts/progress.ts';
+import { hostnameOfNode } from './model/contracts/topology.ts';
+import { requireFeatures, type DriverFeature } from './model/contracts/driver-features.ts';
+import { internalServer } from './model/contracts/internal-server.ts';
+import { changedLoopbackPorts, type LoopbackChange } from './model/settings/loopback-change.ts';
 import { clustersDirectory } from './home-directories.ts';
-import type { DownOptions, StopOptions } from '../cluster-model/contracts/node.ts';
-import type { SnapshotOptions } from '../cluster-model/contracts/workload-cluster.ts';
-import { freePort } from '../host/free-port.ts';
-import { stopIgnoringEmptyState, stopIgnoringStateInGit } from '../host/git-ignore.ts';
-import { protectStateDirectory } from '../host/private-state.ts';
-import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
+import type { DownOptions, StopOptions } from './model/contracts/node.ts';
+import type { SnapshotOptions } from './model/contracts/workload-cluster.ts';
+import { freePort } from './host/free-port.ts';
+import { stopIgnoringEmptyState, stopIgnoringStateInGit } from './host/git-ignore.ts';
+import { protectStateDirectory } from './host/private-state.ts';
+import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from './host/removal.ts';
 import { completeRecord, driverOfFiles, recordOfSandbox } from './migrations/records.ts';
 import {
   checkSpec,
@@ -28,8 +28,8 @@ import {
   withChanges,
   type ClusterSpec,
   type CompleteSpec,
-} from '../cluster-model/settings/cluster-spec.ts';
-import { completeSpec } from '../cluster-model/settings/resolve.ts';
+} from './model/settings/cluster-spec.ts';
+import { completeSpec } from './model/settings/resolve.ts';
 import { type ShutdownResult, throwIfInterrupted } from './modes/shutdown/shut-down.ts';
 import { stopWorkloads } from './modes/shutdown/stop-workloads.ts';
 import { forkedMounts } from './saved/forked-mounts.ts';
@@ -44,19 +44,19 @@ import {
   type Versions,
   writesToHost,
 } from './drivers/backend.ts';
-import { withClusterLock } from '../cluster-model/state/cluster-lock.ts';
-import type { ClusterRecord, StoredRecord } from '../cluster-model/state/formats.ts';
-import { withoutGonePaths } from '../host/host-paths.ts';
-import { stateFiles, kubeconfigOf, layoutOf } from '../cluster-model/state/layout.ts';
-import { currentSpec, hasCluster, hasRecord, writeRecord } from '../cluster-model/state/cluster-record.ts';
-import { reportFullDisk } from '../cluster-model/state/disk-full.ts';
-import { profiles } from '../cluster-model/settings/profiles.ts';
-import { isOfflineEnvironment, type HostMount } from '../cluster-model/config/cluster-settings.ts';
+import { withClusterLock } from './model/state/cluster-lock.ts';
+import type { ClusterRecord, StoredRecord } from './model/state/formats.ts';
+import { withoutGonePaths } from './host/host-paths.ts';
+import { stateFiles, kubeconfigOf, layoutOf } from './model/state/layout.ts';
+import { currentSpec, hasCluster, hasRecord, writeRecord } from './model/state/cluster-record.ts';
+import { reportFullDisk } from './model/state/disk-full.ts';
+import { profiles } from './model/settings/profiles.ts';
+import { isOfflineEnvironment, type HostMount } from './model/config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
-import type { RemovedImage } from '../images/image-manager.ts';
-import type { ListedImage } from '../images/list-images.ts';
-import type { LoadedImage } from '../images/load-images.ts';
-import type { PrunedImages } from '../images/retention/unused-images.ts';
+import type { RemovedImage } from './images/image-manager.ts';
+import type { ListedImage } from './images/list-images.ts';
+import type { LoadedImage } from './images/load-images.ts';
+import type { PrunedImages } from './images/retention/unused-images.ts';
 import { runPlan } from './start.ts';
 import { changeRelease, requireOwnNodes, type ReleaseChange } from './change-release.ts';
 import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import { poll } from '../host/poll.ts';
-import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
+import { ClusterError } from './model/contracts/cluster-error.ts';
+import { poll } from './host/poll.ts';
+import type { ClusterSpec } from './model/settings/cluster-spec.ts';
 import { withContext } from './contexts/kubeconfig-text.ts';
 import { Clusters } from './clusters.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
-import { startCluster } from './library.ts';
+import { startCluster } from '../libraries/start-cluster/library.ts';
 import { chooseDriver } from './drivers/drivers.ts';
 import { fakeBackend, quietHost, startedCluster } from './testing/fake-backend.ts';
 import type { BackendContext, ClusterBackend, StartedCluster } from './drivers/backend.ts';

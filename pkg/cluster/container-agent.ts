@@ -8,26 +8,26 @@ import { advice, type Advice } from '../base/advice.ts';
 import { assert, must } from '../base/assert.ts';
 import { OptionError } from '../base/option-error.ts';
 import { untilAborted } from '../base/signals.ts';
-import { ClusterError, notRunningError } from '../cluster-model/contracts/cluster-error.ts';
-import { Progress } from '../cluster-model/contracts/progress.ts';
+import { ClusterError, notRunningError } from './model/contracts/cluster-error.ts';
+import { Progress } from './model/contracts/progress.ts';
 import {
   type AgentEvent,
   type AgentRequest,
   type NodeAction,
   type NodeState,
 } from './drivers/docker/agent-protocol.ts';
-import { namespaceHostChecks } from '../host/namespace-checks.ts';
-import { ownInstallation, packageDirectory } from '../host/package-directory.ts';
-import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
+import { namespaceHostChecks } from './host/namespace-checks.ts';
+import { ownInstallation, packageDirectory } from './host/package-directory.ts';
+import type { ClusterSpec } from './model/settings/cluster-spec.ts';
 import { LocalCluster } from './cluster.ts';
-import type { EngineHost } from '../cluster-model/config/cluster-settings.ts';
+import type { EngineHost } from './model/config/cluster-settings.ts';
 import type { ClusterHost } from './drivers/backend.ts';
 import type { AgentEngine, AgentMethods, StartedState } from './drivers/docker/docker-backend.ts';
-import { sandboxFiles, sandboxOf } from '../cluster-model/state/layout.ts';
+import { sandboxFiles, sandboxOf } from './model/state/layout.ts';
 import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
 import { workloadsNotReady } from './readiness/wait-for-pods.ts';
-import type { ClusterNode } from '../cluster-model/contracts/node.ts';
-import { engineHostName } from '../cluster-model/contracts/topology.ts';
+import type { ClusterNode } from './model/contracts/node.ts';
+import { engineHostName } from './model/contracts/topology.ts';
 import { adoptNodes } from './migrations/node-containers/adopt-nodes.ts';
 import type { Conversion } from './migrations/node-containers/conversion.ts';
 

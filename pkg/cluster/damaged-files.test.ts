@@ -4,9 +4,9 @@ import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import type { ClusterBackend } from './drivers/backend.ts';
 import { openBackend } from './drivers/drivers.ts';
 import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
-import { removeLeftovers } from '../host/removal.ts';
+import { removeLeftovers } from './host/removal.ts';
 import { Clusters } from './clusters.ts';
-import { plannedNodes } from '../cluster-model/settings/resolve.ts';
+import { plannedNodes } from './model/settings/resolve.ts';
 import { finishReset } from './saved/open-cluster.ts';
 import { fakeBackend, quietHost } from './testing/fake-backend.ts';
 

@@ -4,11 +4,11 @@ import path from 'node:path';
 import type { ClusterSelector } from '../base/advice.ts';
 import { attempt } from '../base/errors.ts';
 import { OptionError } from '../base/option-error.ts';
-import { hasCluster } from '../cluster-model/state/cluster-record.ts';
-import type { StoredRecord } from '../cluster-model/state/formats.ts';
-import { defaultStateDirectory, stateFiles } from '../cluster-model/state/layout.ts';
-import { clusterNamePattern } from '../cluster-model/settings/spec-values.ts';
-import type { Environment } from '../host/host-user.ts';
+import { hasCluster } from './model/state/cluster-record.ts';
+import type { StoredRecord } from './model/state/formats.ts';
+import { defaultStateDirectory, stateFiles } from './model/state/layout.ts';
+import { clusterNamePattern } from './model/settings/spec-values.ts';
+import type { Environment } from './host/host-user.ts';
 import { clustersDirectory } from './home-directories.ts';
 
 export const defaultName = 'default';

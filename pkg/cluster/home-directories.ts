@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { invokingUser, ownHome, type Environment, type HostUser } from '../host/host-user.ts';
-import { makePrivate, protectUserCache } from '../host/private-state.ts';
+import { invokingUser, ownHome, type Environment, type HostUser } from './host/host-user.ts';
+import { makePrivate, protectUserCache } from './host/private-state.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {

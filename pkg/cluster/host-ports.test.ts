@@ -1,15 +1,15 @@
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import type { ForwardedPort } from '../cluster-model/contracts/node.ts';
+import type { ForwardedPort } from './model/contracts/node.ts';
 import { connectEngine } from './drivers/docker/engine.ts';
 import { startPortRelay } from './drivers/docker/port-relay.ts';
-import { openMappedPort } from '../host-network/forwarding/open-ports.ts';
-import { parsePort } from '../cluster-model/settings/spec-values.ts';
-import { stateFiles } from '../cluster-model/state/layout.ts';
+import { openMappedPort } from './network/forwarding/open-ports.ts';
+import { parsePort } from './model/settings/spec-values.ts';
+import { stateFiles } from './model/state/layout.ts';
 import { privilegedPortsFix, publishMappings, writePortMappings } from './host-ports.ts';
 
 jest.mock('./drivers/docker/engine.ts');
 jest.mock('./drivers/docker/port-relay.ts');
-jest.mock('../host-network/forwarding/open-ports.ts');
+jest.mock('./network/forwarding/open-ports.ts');
 jest.mocked(openMappedPort).mockRejectedValue(Object.assign(new Error('denied'), { code: 'EACCES' }));
 
 const stateDirectory = temporaryDirectory('host-ports-');

@@ -4,19 +4,19 @@ import { isDeepStrictEqual } from 'node:util';
 import { advice, type Advice, coxswain, setting } from '../base/advice.ts';
 import { errorCode, errorMessage } from '../base/errors.ts';
 import { isFreePort } from '../base/http/free-port.ts';
-import type { Environment } from '../host/host-user.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import { hostEndOf, type PortMapping } from '../cluster-model/config/port-mappings.ts';
-import type { ForwardedPort } from '../cluster-model/contracts/node.ts';
-import type { ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
-import { stateFiles } from '../cluster-model/state/layout.ts';
+import type { Environment } from './host/host-user.ts';
+import { ClusterError } from './model/contracts/cluster-error.ts';
+import { hostEndOf, type PortMapping } from './model/config/port-mappings.ts';
+import type { ForwardedPort } from './model/contracts/node.ts';
+import type { ClusterSpec } from './model/settings/cluster-spec.ts';
+import { stateFiles } from './model/state/layout.ts';
 import type { ClusterBackend, ClusterHost } from './drivers/backend.ts';
 import { remoteHostOf } from './drivers/docker/engine-address.ts';
 import { connectEngine } from './drivers/docker/engine.ts';
 import { startPortRelay } from './drivers/docker/port-relay.ts';
-import { openMappedPort } from '../host-network/forwarding/open-ports.ts';
-import { freePort } from '../host/free-port.ts';
-import { poll } from '../host/poll.ts';
+import { openMappedPort } from './network/forwarding/open-ports.ts';
+import { freePort } from './host/free-port.ts';
+import { poll } from './host/poll.ts';
 
 type HostEnd = Pick<PortMapping, 'listenAddress' | 'hostPort' | 'protocol'>;
 

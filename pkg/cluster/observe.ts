@@ -1,17 +1,17 @@
 import { isQuantity } from '../api/quantity.ts';
 import { isFreePort } from '../base/http/free-port.ts';
 import type { ClusterHost, ClusterStatus } from './drivers/backend.ts';
-import { isFastTimersEnvironment, isOfflineEnvironment } from '../cluster-model/config/cluster-settings.ts';
-import { freePort } from '../host/free-port.ts';
-import { hostRoutes } from '../host/host-networks.ts';
-import { type ClusterSpec, specOfNodes } from '../cluster-model/settings/cluster-spec.ts';
-import { specOfQuickFlags } from '../cluster-model/settings/quick-flags.ts';
+import { isFastTimersEnvironment, isOfflineEnvironment } from './model/config/cluster-settings.ts';
+import { freePort } from './host/free-port.ts';
+import { hostRoutes } from './host/host-networks.ts';
+import { type ClusterSpec, specOfNodes } from './model/settings/cluster-spec.ts';
+import { specOfQuickFlags } from './model/settings/quick-flags.ts';
 import { withStrictSettings } from './migrations/0016-lenient-values.ts';
 import { openedManifest, readManifest } from './saved/open-cluster.ts';
-import type { ClusterRecord } from '../cluster-model/state/formats.ts';
-import { sandboxOf } from '../cluster-model/state/layout.ts';
+import type { ClusterRecord } from './model/state/formats.ts';
+import { sandboxOf } from './model/state/layout.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
-import { bundleRelease } from '../rootfs/bundle-files.ts';
+import { bundleRelease } from './rootfs/bundle-files.ts';
 
 /** The saved nodes have these in their kubelets' flags. New workers and the builder need them too. */
 function savedKubeletSettings({ nodeCpus, nodeMemory, substituteRoot }: ClusterSpec = {}): ClusterSpec {

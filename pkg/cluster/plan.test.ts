@@ -1,8 +1,8 @@
-import { isCompleteSpec, type ClusterSpec } from '../cluster-model/settings/cluster-spec.ts';
-import type { ClusterRecord } from '../cluster-model/state/formats.ts';
+import { isCompleteSpec, type ClusterSpec } from './model/settings/cluster-spec.ts';
+import type { ClusterRecord } from './model/state/formats.ts';
 import { planCluster, type ClusterRequest, type ObservedState } from './plan.ts';
-import { profiles } from '../cluster-model/settings/profiles.ts';
-import { type HostConditions, completeSpec } from '../cluster-model/settings/resolve.ts';
+import { profiles } from './model/settings/profiles.ts';
+import { type HostConditions, completeSpec } from './model/settings/resolve.ts';
 
 const stored: ClusterRecord = {
   version: 3,

@@ -3,8 +3,8 @@ import { advice, coxswain, setting } from '../base/advice.ts';
 import { isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
 import type { ClusterStatus, StartRequest } from './drivers/backend.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import { driverTraits } from '../cluster-model/contracts/driver-features.ts';
+import { ClusterError } from './model/contracts/cluster-error.ts';
+import { driverTraits } from './model/contracts/driver-features.ts';
 import {
   checkSpec,
   differingSettings,
@@ -15,11 +15,11 @@ import {
   withoutSavedSettings,
   type ClusterSpec,
   type CompleteSpec,
-} from '../cluster-model/settings/cluster-spec.ts';
-import type { Profile } from '../cluster-model/settings/profiles.ts';
-import { completeSpec, resolveSpec, type HostConditions } from '../cluster-model/settings/resolve.ts';
-import { currentSpec } from '../cluster-model/state/cluster-record.ts';
-import type { ClusterOwner, ClusterRecord } from '../cluster-model/state/formats.ts';
+} from './model/settings/cluster-spec.ts';
+import type { Profile } from './model/settings/profiles.ts';
+import { completeSpec, resolveSpec, type HostConditions } from './model/settings/resolve.ts';
+import { currentSpec } from './model/state/cluster-record.ts';
+import type { ClusterOwner, ClusterRecord } from './model/state/formats.ts';
 import { ownRelease } from './migrations/release.ts';
 
 export interface ClusterRequest

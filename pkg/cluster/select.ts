@@ -5,9 +5,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { shellArgument } from '../base/shell/quote.ts';
-import { ClusterError } from '../cluster-model/contracts/cluster-error.ts';
-import { hasCluster } from '../cluster-model/state/cluster-record.ts';
-import { kubeconfigOf } from '../cluster-model/state/layout.ts';
+import { ClusterError } from './model/contracts/cluster-error.ts';
+import { hasCluster } from './model/state/cluster-record.ts';
+import { kubeconfigOf } from './model/state/layout.ts';
 import { currentCluster, type CurrentCluster } from './contexts/current-cluster.ts';
 import { kubeconfigFiles } from './contexts/user-kubeconfig.ts';
 import {

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../base/assert.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
-import type { stepRunner, StepRunner } from '../host/step-runner.ts';
+import type { stepRunner, StepRunner } from './host/step-runner.ts';
 import { fakeBackend, quietHost } from './testing/fake-backend.ts';
 import { LocalCluster } from './cluster.ts';
 import type { Plan } from './plan.ts';
@@ -40,8 +40,8 @@ function observedRunner(runStep: StepRunner): StepRunner {
     });
 }
 
-jest.mock('../host/step-runner.ts', () => {
-  const actual = jest.requireActual<{ stepRunner: typeof stepRunner }>('../host/step-runner.ts');
+jest.mock('./host/step-runner.ts', () => {
+  const actual = jest.requireActual<{ stepRunner: typeof stepRunner }>('./host/step-runner.ts');
   return {
     stepRunner: (directory: string, signal?: AbortSignal) => observedRunner(actual.stepRunner(directory, signal)),
   };

@@ -6,16 +6,16 @@ import { isAtLeast } from '../base/kubernetes-version.ts';
 import { configMaps } from '../client/resources.ts';
 import type { ClusterBackend, ClusterHost, StartedCluster, StartRequest } from './drivers/backend.ts';
 import { connectAdmin } from './readiness/admin-client.ts';
-import { ClusterError, isNodeFailure } from '../cluster-model/contracts/cluster-error.ts';
-import { ignoreStateInGit } from '../host/git-ignore.ts';
-import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
-import { stepRunner } from '../host/step-runner.ts';
-import { hasSetting, withChanges } from '../cluster-model/settings/cluster-spec.ts';
-import { hiddenHostNetworks } from '../cluster-model/settings/range-conflicts.ts';
+import { ClusterError, isNodeFailure } from './model/contracts/cluster-error.ts';
+import { ignoreStateInGit } from './host/git-ignore.ts';
+import { checkFlagFiles, checkMountPoints } from './host/host-paths.ts';
+import { stepRunner } from './host/step-runner.ts';
+import { hasSetting, withChanges } from './model/settings/cluster-spec.ts';
+import { hiddenHostNetworks } from './model/settings/range-conflicts.ts';
 import { withoutResumeHint } from './modes/kubeadm/run-kubeadm.ts';
-import { checkConflicts } from '../cluster-model/settings/setting-conflicts.ts';
-import { hasRecord, writeRecord } from '../cluster-model/state/cluster-record.ts';
-import { reportFullDisk } from '../cluster-model/state/disk-full.ts';
+import { checkConflicts } from './model/settings/setting-conflicts.ts';
+import { hasRecord, writeRecord } from './model/state/cluster-record.ts';
+import { reportFullDisk } from './model/state/disk-full.ts';
 import {
   checkPortMappings,
   privilegedPortsFix,

@@ -1,5 +1,5 @@
 import type { Features, GateName } from '../api/features/features.ts';
-import type { KeyPair } from '../pki/pem-pair.ts';
+import type { KeyPair } from '../base/pki/pem-pair.ts';
 import type { ControllerFactory } from './contracts.ts';
 import { policyStatusController } from './admissionpolicy/policy-status-controller.ts';
 import { bootstrapSignerController, tokenCleanerController } from './bootstrap/bootstrap-controllers.ts';

@@ -7,7 +7,7 @@ import { freePort } from '../base/testing/free-ports.ts';
 import { listening } from '../base/testing/listening.ts';
 import { until } from '../base/testing/until.ts';
 import { VirtualClock } from '../base/clock.ts';
-import { createSelfSigned } from '../pki/certificates.ts';
+import { createSelfSigned } from '../base/pki/certificates.ts';
 import { kubeletServices } from './kubelet-services.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 

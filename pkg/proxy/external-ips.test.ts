@@ -1,5 +1,5 @@
 import { services } from '../client/resources.ts';
-import { Iptables } from '../iptables/iptables.ts';
+import { Iptables } from '../base/iptables/iptables.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';
 import { ProxyRig } from './testing/proxy-rig.ts';
 

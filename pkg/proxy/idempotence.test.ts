@@ -1,6 +1,6 @@
 import { testIdempotence } from '../base/testing/idempotence.ts';
-import { Iptables, type CommandRunner } from '../iptables/iptables.ts';
-import { faultyRunner } from '../iptables/testing/faulty-runner.ts';
+import { Iptables, type CommandRunner } from '../base/iptables/iptables.ts';
+import { faultyRunner } from '../base/iptables/testing/faulty-runner.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';
 import { IpvsWriter } from './ipvs/ipvs-writer.ts';
 import { NftablesWriter } from './nftables/nftables-writer.ts';

@@ -9,7 +9,7 @@ import type { Informer, InformerEvent } from '../client/informer.ts';
 import type { Features } from '../api/features/features.ts';
 import type { Node, Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';
-import type { CommandRunner } from '../iptables/iptables.ts';
+import type { CommandRunner } from '../base/iptables/iptables.ts';
 import { canHaveStaleFlows, deletedPorts, staleFlows } from './conntrack.ts';
 import { HealthPorts, type LocalBackends } from './health-ports.ts';
 import type { ProxyHealth } from './health-report.ts';

@@ -1,5 +1,5 @@
 import { OptionError } from '../base/options.ts';
-import { Iptables, runSystemCommand, type IptablesBackend } from '../iptables/iptables.ts';
+import { Iptables, runSystemCommand, type IptablesBackend } from '../base/iptables/iptables.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';
 import { IpvsWriter } from './ipvs/ipvs-writer.ts';
 import { missingParts, setConnectionTimeouts } from './ipvs/kernel-support.ts';

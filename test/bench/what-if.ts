@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
-import { fakeNode } from '../../pkg/embedded/fake-nodes/fake-node.ts';
+import { fakeNode } from '../../pkg/libraries/embedded/fake-nodes/fake-node.ts';
 
 const nodes = Number(process.env['BENCH_NODES'] ?? 20);
 const pods = Number(process.env['BENCH_PODS'] ?? 400);

@@ -3,7 +3,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { freePort } from '../../pkg/base/testing/free-ports.ts';
 import { until } from '../../pkg/base/testing/until.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import { OrdinaryUser } from '../support/ordinary-user.ts';
 import { TestCluster } from '../support/test-cluster.ts';
 

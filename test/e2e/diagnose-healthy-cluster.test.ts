@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { runCommand } from '../../pkg/host/run-command.ts';
-import { diagnose } from '../../pkg/recording/diagnose-on-failure.ts';
+import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { diagnose } from '../../pkg/tools/recording/diagnose-on-failure.ts';
 import { blockOf, repository } from '../repository/docs/code-blocks.ts';
 
 jest.setTimeout(600_000);

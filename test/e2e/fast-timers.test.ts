@@ -1,7 +1,7 @@
 // Fast timers with real containers. The usual waits of these pods are longer than the timeouts of the commands.
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import { cli } from '../support/checkout.ts';
 
 jest.setTimeout(900_000);

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'n
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { removeTree } from '../../pkg/base/files/file-tree.ts';
-import { mustRun, runCommand } from '../../pkg/host/run-command.ts';
+import { mustRun, runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { databasePod, postgres, postgresScript, postgresVersion } from '../support/host-databases.ts';
 import { repository } from '../support/checkout.ts';
 import { eventually } from './cluster/cluster.ts';

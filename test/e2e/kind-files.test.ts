@@ -5,8 +5,8 @@ import { parse } from 'smol-toml';
 import type { JsonValue } from '../../pkg/base/json.ts';
 import { describeWith, rootUser } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { containerdDefaults, containerdSettings } from '../../pkg/cluster-model/config/containerd-values.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
+import { containerdDefaults, containerdSettings } from '../../pkg/cluster/model/config/containerd-values.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import { TestCluster } from '../support/test-cluster.ts';
 
 jest.setTimeout(900_000);

@@ -21,11 +21,11 @@ import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { pods } from '../../pkg/client/resources.ts';
 import { issuedStatus } from '../../pkg/client/testing/issue-pod-certificate.ts';
 import { until } from '../../pkg/base/testing/until.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
-import type { Cluster } from '../../pkg/cluster-model/contracts/node.ts';
-import { startCluster } from '../../pkg/cluster/library/start-cluster.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import type { Cluster } from '../../pkg/cluster/model/contracts/node.ts';
+import { startCluster } from '../../pkg/libraries/start-cluster/start-cluster.ts';
 import type { VolumeProjection } from '../../pkg/generated/types/core-v1.ts';
-import { createCa } from '../../pkg/pki/certificates.ts';
+import { createCa } from '../../pkg/base/pki/certificates.ts';
 
 const repository = path.resolve(__dirname, '../..');
 const clock = new SystemClock();

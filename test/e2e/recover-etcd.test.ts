@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { removeTree } from '../../pkg/base/files/file-tree.ts';
-import { mustRun, runCommand } from '../../pkg/host/run-command.ts';
+import { mustRun, runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { repository } from '../support/checkout.ts';
 
 jest.setTimeout(900_000);

@@ -4,9 +4,9 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
-import type { Cluster } from '../../pkg/cluster-model/contracts/node.ts';
-import { runCommand } from '../../pkg/host/run-command.ts';
-import { startCluster } from '../../pkg/cluster/library/start-cluster.ts';
+import type { Cluster } from '../../pkg/cluster/model/contracts/node.ts';
+import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { startCluster } from '../../pkg/libraries/start-cluster/start-cluster.ts';
 import { eventually, repository } from './cluster/cluster.ts';
 import { SampleApp } from './smoke/sample-app.ts';
 

@@ -7,8 +7,8 @@ import { createInterface } from 'node:readline';
 import { must } from '../../pkg/base/assert.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { until } from '../../pkg/base/testing/until.ts';
-import { allPids, readValue } from '../../pkg/host/proc.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
+import { allPids, readValue } from '../../pkg/cluster/host/proc.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import { repository } from '../repository/docs/code-blocks.ts';
 import { cli } from '../support/checkout.ts';
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { componentNames } from '../../pkg/cluster-model/config/component-settings.ts';
+import { componentNames } from '../../pkg/cluster/model/config/component-settings.ts';
 import { flagDifferences, flagsInHelp } from '../support/upstream-flags.ts';
 import { flagTables } from '../../cmd/cli/check-components.ts';
 

@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { BuildCache, cacheParts } from '../../pkg/builder/build-cache.ts';
-import { buildKitVersion, installBuildKit } from '../../pkg/builder/install-buildkit.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
-import { withClusterLock } from '../../pkg/cluster-model/state/cluster-lock.ts';
-import { isIntact } from '../../pkg/cluster-model/state/tree-contents.ts';
+import { BuildCache, cacheParts } from '../../pkg/cluster/builder/build-cache.ts';
+import { buildKitVersion, installBuildKit } from '../../pkg/cluster/builder/install-buildkit.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import { withClusterLock } from '../../pkg/cluster/model/state/cluster-lock.ts';
+import { isIntact } from '../../pkg/cluster/model/state/tree-contents.ts';
 
 const repository = path.resolve(import.meta.dirname, '../..');
 

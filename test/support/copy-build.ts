@@ -1,7 +1,7 @@
 // copy-build.ts CACHE DIRECTORY   Copies the portable build outputs of a cluster's cache into a directory.
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { buildEntries } from '../../pkg/host/rootfs.ts';
+import { buildEntries } from '../../pkg/cluster/host/rootfs.ts';
 
 const [cache, directory] = process.argv.slice(2);
 if (cache === undefined || directory === undefined) throw new Error('usage: copy-build.ts CACHE DIRECTORY');

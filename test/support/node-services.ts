@@ -1,4 +1,4 @@
-// The commands of pkg/systemd without the rest of Coxswain. test/integration/deploy/tools.test.ts bundles this file.
+// The commands of pkg/node/systemd without the rest of Coxswain. test/integration/deploy/tools.test.ts bundles this file.
 //
 //   systemctl ARG... | journalctl ARG... | boot-services [NAME TEXT]...
 import { execFileSync } from 'node:child_process';
@@ -6,8 +6,8 @@ import path from 'node:path';
 import { runProgram } from '../../cmd/coxswain/run-program.ts';
 import { main as journalctl } from '../../cmd/journalctl/main.ts';
 import { main as systemctl } from '../../cmd/systemctl/main.ts';
-import { NodeRoot } from '../../pkg/systemd/node-root.ts';
-import { prepareServices } from '../../pkg/systemd/units/boot.ts';
+import { NodeRoot } from '../../pkg/node/systemd/node-root.ts';
+import { prepareServices } from '../../pkg/node/systemd/units/boot.ts';
 
 function bootServices(args: readonly string[]): void {
   const units = args.flatMap((name, index) => (index % 2 === 0 ? [{ name, text: args[index + 1] ?? '' }] : []));

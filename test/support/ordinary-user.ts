@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { buildEntries } from '../../pkg/host/rootfs.ts';
-import { checkResult, mustRun, runCommand } from '../../pkg/host/run-command.ts';
+import { buildEntries } from '../../pkg/cluster/host/rootfs.ts';
+import { checkResult, mustRun, runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { packedArchive } from './packed-archive.ts';
 import { repository } from './checkout.ts';
 

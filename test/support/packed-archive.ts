@@ -2,8 +2,8 @@ import { existsSync, statSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { sha256 } from '../../pkg/base/digest.ts';
-import { mustRun } from '../../pkg/host/run-command.ts';
-import { withClusterLock } from '../../pkg/cluster-model/state/cluster-lock.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import { withClusterLock } from '../../pkg/cluster/model/state/cluster-lock.ts';
 import { treeHash } from './runner/tree-hash.ts';
 
 const repository = path.resolve(import.meta.dirname, '../..');

@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../pkg/base/errors.ts';
-import { hostArchitecture } from '../../pkg/host/architecture.ts';
-import { fetchedNames, fetchPackages, missingRelease } from '../../pkg/rootfs/fetch-packages.ts';
-import type { PinnedGroup } from '../../pkg/rootfs/package-list.ts';
-import { packageSources } from '../../pkg/rootfs/package-sources.ts';
-import { unpackPackages } from '../../pkg/rootfs/unpack-packages.ts';
+import { hostArchitecture } from '../../pkg/cluster/host/architecture.ts';
+import { fetchedNames, fetchPackages, missingRelease } from '../../pkg/cluster/rootfs/fetch-packages.ts';
+import type { PinnedGroup } from '../../pkg/cluster/rootfs/package-list.ts';
+import { packageSources } from '../../pkg/cluster/rootfs/package-sources.ts';
+import { unpackPackages } from '../../pkg/cluster/rootfs/unpack-packages.ts';
 
 function pins(suite: string, published: string, checksums: Readonly<Record<string, string>>): PinnedGroup {
   const pinned = Object.entries(checksums)

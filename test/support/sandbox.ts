@@ -5,19 +5,19 @@
 //   node test/support/sandbox.ts resolver ROOT PID
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { allRanges, rangesOf } from '../../pkg/cluster-model/config/address-ranges.ts';
+import { allRanges, rangesOf } from '../../pkg/cluster/model/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
-import { sweepCgroups } from '../../pkg/host/cgroups.ts';
+import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 import { whilePaused } from '../../pkg/cluster/saved/pause-sandbox.ts';
 import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';
-import { openNodeResolver } from '../../pkg/host-network/uplink/node-resolver.ts';
-import { socketsFromHost } from '../../pkg/host-network/uplink/sandbox-sockets.ts';
-import { handOverPorts } from '../../pkg/host-network/forwarding/forward-listen.ts';
-import { packageDirectory } from '../../pkg/host/package-directory.ts';
-import { sandboxPathsOf } from '../../pkg/host/sandbox-process.ts';
+import { openNodeResolver } from '../../pkg/cluster/network/uplink/node-resolver.ts';
+import { socketsFromHost } from '../../pkg/cluster/network/uplink/sandbox-sockets.ts';
+import { handOverPorts } from '../../pkg/cluster/network/forwarding/forward-listen.ts';
+import { packageDirectory } from '../../pkg/cluster/host/package-directory.ts';
+import { sandboxPathsOf } from '../../pkg/cluster/host/sandbox-process.ts';
 import { installScripts } from '../../pkg/cluster/drivers/namespaces/node-programs.ts';
-import { sandboxFiles } from '../../pkg/cluster-model/state/layout.ts';
+import { sandboxFiles } from '../../pkg/cluster/model/state/layout.ts';
 
 const [verb = '', directory = '', name = '', ip = '', ...serviceCommand] = process.argv.slice(2);
 const root = path.resolve(directory);

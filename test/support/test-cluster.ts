@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
-import { checkResult, runCommand } from '../../pkg/host/run-command.ts';
+import { checkResult, runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { cli, repository } from './checkout.ts';
 import type { OrdinaryUser } from './ordinary-user.ts';
 

@@ -5,10 +5,10 @@ import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { replaceFile } from '../../../pkg/base/files/replace-file.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
-import { findExecutable, findExecutables } from '../../../pkg/host/find-executable.ts';
+import { ClusterError } from '../../../pkg/cluster/model/contracts/cluster-error.ts';
+import { findExecutable, findExecutables } from '../../../pkg/cluster/host/find-executable.ts';
 import { batchQuote, shellArgument } from '../../../pkg/base/shell/quote.ts';
-import { nodejsSetupLines } from '../../../pkg/host/own-nodejs.ts';
+import { nodejsSetupLines } from '../../../pkg/cluster/host/own-nodejs.ts';
 
 const marker = 'Written by coxswain kind --install.';
 

@@ -2,7 +2,7 @@
 import { advice, formatAdvice } from '../../../pkg/base/advice.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../../../pkg/cluster/model/contracts/cluster-error.ts';
 import { parseCommandLine, type CommandRow } from '../command-line.ts';
 import { commandHelp, twoColumns } from '../help.ts';
 import { Session } from '../session.ts';

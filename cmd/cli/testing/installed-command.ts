@@ -16,7 +16,7 @@ export const installationMasks: readonly Mask[] = [
 
 /** Returns a function that runs one command line. */
 export async function installCoxswain(host: SimulatedHost): Promise<(args: readonly string[]) => Promise<void>> {
-  jest.doMock('../../../pkg/host/package-directory.ts', () => ({
+  jest.doMock('../../../pkg/cluster/host/package-directory.ts', () => ({
     packageDirectory: () => installation,
     ownInstallation: () => ({ bundle, deployDirectory: `${installation}/deploy` }),
   }));

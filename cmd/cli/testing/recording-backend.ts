@@ -2,15 +2,15 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { advice, coxswain } from '../../../pkg/base/advice.ts';
-import { unknownCheckpointError } from '../../../pkg/cluster/checkpoint/objects/checkpoint-storage.ts';
+import { unknownCheckpointError } from '../../../pkg/cluster/checkpoint/stored/checkpoint-storage.ts';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/drivers/backend.ts';
-import { ClusterError } from '../../../pkg/cluster-model/contracts/cluster-error.ts';
-import { requireFeatures } from '../../../pkg/cluster-model/contracts/driver-features.ts';
-import type { ClusterNode, ForwardedPort } from '../../../pkg/cluster-model/contracts/node.ts';
-import type { NodeSpec } from '../../../pkg/cluster-model/contracts/topology.ts';
-import { completeSpec, plannedNodes } from '../../../pkg/cluster-model/settings/resolve.ts';
-import { stateFiles } from '../../../pkg/cluster-model/state/layout.ts';
+import { ClusterError } from '../../../pkg/cluster/model/contracts/cluster-error.ts';
+import { requireFeatures } from '../../../pkg/cluster/model/contracts/driver-features.ts';
+import type { ClusterNode, ForwardedPort } from '../../../pkg/cluster/model/contracts/node.ts';
+import type { NodeSpec } from '../../../pkg/cluster/model/contracts/topology.ts';
+import { completeSpec, plannedNodes } from '../../../pkg/cluster/model/settings/resolve.ts';
+import { stateFiles } from '../../../pkg/cluster/model/state/layout.ts';
 import { adminKubeconfigText } from './admin-kubeconfig.ts';
 
 type Note = (call: string, ...args: unknown[]) => Promise<void>;

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { entries } from 'tar';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
-import { tarStream } from '../../../pkg/images/oci/tar-stream.ts';
+import { tarStream } from '../../../pkg/cluster/images/oci/tar-stream.ts';
 import { runAgent } from '../../../pkg/cluster/container-agent.ts';
 import type { SimulatedPrograms } from './simulated-programs.ts';
 

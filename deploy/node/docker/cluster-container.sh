@@ -46,7 +46,7 @@ unlock() {
   enable_controllers /sys/fs/cgroup
 }
 
-# pkg/cluster/modes/quick/container does the rest: the network, the firewall and containerd.
+# pkg/node/container does the rest: the network, the firewall and containerd.
 run_node() {
   local state=/var/lib/coxswain/state.tar
   # The Testcontainers module writes the host's settings to this file.

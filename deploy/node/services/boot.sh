@@ -1,7 +1,7 @@
 #!/bin/bash
 # Usage: boot.sh NAME...
 #
-# Starts these services without waiting for them. pkg/systemd/units/boot.ts has saved their settings.
+# Starts these services without waiting for them. pkg/node/systemd/units/boot.ts has saved their settings.
 # shellcheck disable=SC2154 # the files of this directory share their variables
 . "${0%/*}/state.sh"
 

@@ -2,7 +2,7 @@
 # Usage: UNIT=NAME job.sh start | restart | stop | reload | reset-failed | kill SIGNAL all|main
 #
 # Acts on a service's supervisor and processes, with its saved settings. Prints "launched" if it has started a
-# supervisor. pkg/systemd/systemctl/jobs.ts checks the unit before, and reports the result.
+# supervisor. pkg/node/systemd/systemctl/jobs.ts checks the unit before, and reports the result.
 # shellcheck disable=SC2154 # the files of this directory share their variables
 . "${0%/*}/state.sh"
 . "$scripts/services/execute.sh"

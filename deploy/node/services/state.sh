@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
 # The state of a node's services. Source this file first, and then call select_unit. /run/services/NAME has these files:
 #
-#   unit        The settings as of the last "systemctl daemon-reload". pkg/systemd writes them.
+#   unit        The settings as of the last "systemctl daemon-reload". pkg/node/systemd writes them.
 #   files.json  The unit files that they come from.
 #   supervisor  "PID SECONDS TICKS" of supervise.sh. SECONDS is a Unix time, and TICKS the start time in /proc.
 #   pid         The same for the service's process.

@@ -2,7 +2,7 @@ import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
 import { internalAddress } from './routes.ts';
 

@@ -1,5 +1,5 @@
 import type { Node } from '../../generated/types/core-v1.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import { syncBalancerAddresses } from './balancer-addresses.ts';
 
 const self = (addresses: string): Node => ({

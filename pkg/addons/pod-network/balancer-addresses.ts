@@ -1,6 +1,6 @@
 import type { Logger } from '../../base/log.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import { internalAddress } from './routes.ts';
 
 /** Written by the controller that assigns load balancer addresses to nodes (pkg/addons/cloud). */

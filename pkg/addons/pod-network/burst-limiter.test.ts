@@ -3,7 +3,7 @@ import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import { burstBytes, BurstLimiter } from './burst-limiter.ts';
 import { parseResult, type Attachments, type PodAttachment } from './policy/cni-results.ts';
 

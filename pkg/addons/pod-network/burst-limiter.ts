@@ -1,6 +1,6 @@
 import { type Runnable, runServices, type ServiceDependencies } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import type { Attachments, BandwidthLimit } from './policy/cni-results.ts';
 
 export interface BurstLimiterDependencies extends ServiceDependencies {

@@ -1,4 +1,4 @@
-import type { IptablesTable } from '../../iptables/iptables.ts';
+import type { IptablesTable } from '../../base/iptables/iptables.ts';
 
 export interface ClusterRule {
   readonly table: IptablesTable;

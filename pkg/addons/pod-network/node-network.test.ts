@@ -12,7 +12,7 @@ import { AbortListenerCounter } from '../../client/testing/abort-listener-counte
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../base/iptables/iptables.ts';
 import { gateDevice } from './cni-config.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';

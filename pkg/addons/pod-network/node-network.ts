@@ -10,7 +10,7 @@ import type { InformerEvent } from '../../client/informer.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
 import { tryAll } from '../../client/try-each.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { type Iptables, Rounds } from '../../iptables/iptables.ts';
+import { type Iptables, Rounds } from '../../base/iptables/iptables.ts';
 import type { AnnouncerDependencies } from './announcer.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
 import { gateDevice, hasGate, usesBridge } from './cni-config.ts';

@@ -2,7 +2,7 @@ import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:cry
 import { SignJWT } from 'jose';
 import { invalidSinceLabel, lastUsedLabel } from '../../api/legacy-tokens.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import type { RequestCredentials } from '../contracts/authenticator.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { loadSigningKey } from '../../base/crypto/token-keys.ts';

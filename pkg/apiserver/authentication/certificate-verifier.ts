@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
-import { sentIssuers, validChains, type ChainValidity } from '../../pki/chains.ts';
+import { sentIssuers, validChains, type ChainValidity } from '../../base/pki/chains.ts';
 
 const clientAuthUsage = '1.3.6.1.5.5.7.3.2';
 const verifiedMax = 2000;

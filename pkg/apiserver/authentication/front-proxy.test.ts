@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import { headerValue } from '../contracts/header-lines.ts';
 import { authenticate } from '../request/authenticate.ts';

@@ -4,7 +4,7 @@ import { Features } from '../../api/features/features.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { issuedStatus } from '../../client/testing/issue-pod-certificate.ts';
-import { createStubRequest } from '../../pki/signing-requests.ts';
+import { createStubRequest } from '../../base/pki/signing-requests.ts';
 import { TestServer, type Reply } from '../testdata/api-server.ts';
 
 const server = new TestServer();

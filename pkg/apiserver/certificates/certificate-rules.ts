@@ -9,7 +9,7 @@ import { sameTyped } from '../../base/same-json.ts';
 import { parseRequestPem } from '../../base/x509/request-details.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
 import type { ClusterTrustBundle, PodCertificateRequest } from '../../generated/types/certificates-v1beta1.ts';
-import { requestSignatureError } from '../../pki/keys.ts';
+import { requestSignatureError } from '../../base/pki/keys.ts';
 import { mayUseSigner } from '../admission/certificates.ts';
 import { invalidObject } from '../contracts/api-error.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';

@@ -7,7 +7,7 @@ import { attempt } from '../../base/errors.ts';
 import type { AlternativeNames } from '../../base/x509/alternative-names.ts';
 import { certificateDetails, type CertificateDetails } from '../../base/x509/certificate-details.ts';
 import { decodePem } from '../../base/x509/pem.ts';
-import { publicKeyInfo } from '../../pki/syntax.ts';
+import { publicKeyInfo } from '../../base/pki/syntax.ts';
 import { requestedKey } from './requested-key.ts';
 
 const chainField = 'status.certificateChain';

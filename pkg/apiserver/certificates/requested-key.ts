@@ -6,7 +6,7 @@ import type { PodCertificateRequestSpec } from '../../generated/types/certificat
 import { parsePublicKey } from '../../base/crypto/parse-keys.ts';
 import { attempt } from '../../base/errors.ts';
 import { requestDetails } from '../../base/x509/request-details.ts';
-import { isProofBy, requestSignatureError } from '../../pki/keys.ts';
+import { isProofBy, requestSignatureError } from '../../base/pki/keys.ts';
 
 const stubField = 'spec.stubPKCS10Request';
 const keyField = 'spec.pkixPublicKey';

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { readJson } from '../../api/decode/json-text.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import { startLiveServer, type LiveServer } from './testdata/live-server.ts';
 
 interface Review {

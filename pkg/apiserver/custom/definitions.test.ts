@@ -1,7 +1,7 @@
 import { at } from '../../api/behavior.ts';
 import { definitionOf } from '../../api/kinds/apiextensions/definition.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../../base/pki/certificates.ts';
 import { takenNames, withAcceptedNames } from './naming.ts';
 import type { LiveServer } from './testdata/live-server.ts';
 import {

@@ -3,7 +3,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import { DelegatedAccess, type DelegatedAccessConfig } from './delegated-access.ts';
 import { pathMatcher } from './path-matcher.ts';
 

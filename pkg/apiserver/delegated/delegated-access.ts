@@ -17,7 +17,7 @@ import { statusOf } from '../contracts/status.ts';
 import { mastersGroup, type User } from '../contracts/user.ts';
 import { pathMatcher } from './path-matcher.ts';
 import { TrustedCallers, type TrustedCallersConfig } from './trusted-callers.ts';
-import { peerCertificate } from '../../pki/verify-peer.ts';
+import { peerCertificate } from '../../base/pki/verify-peer.ts';
 
 export interface DelegatedAccessConfig extends TrustedCallersConfig {
   /** The client for TokenReviews. If absent, tokens are ignored and their requests are anonymous. */

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { connect, type TLSSocket } from 'node:tls';
 import { SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Listener, type ListenerOptions, type ServingCertificates } from '../request/listener.ts';
 import { WatchedFiles } from './watched-files.ts';

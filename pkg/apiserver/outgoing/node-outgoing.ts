@@ -11,7 +11,7 @@ import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
 import { errorCode } from '../../base/errors.ts';
 import { tolerantRequest } from '../../base/http/tolerant-request.ts';
-import { verifyingAgent } from '../../pki/verify-peer.ts';
+import { verifyingAgent } from '../../base/pki/verify-peer.ts';
 import type {
   KeptConnections,
   Outgoing,

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { closeServer, listen } from '../../base/http/listen.ts';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../../base/pki/certificates.ts';
 import type { OutgoingRequest } from '../contracts/outgoing.ts';
 import { nodeOutgoing } from './node-outgoing.ts';
 

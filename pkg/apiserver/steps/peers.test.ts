@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import type { Step, TraceEvent, WriteRecord } from '../../base/tracing/step.ts';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../../base/pki/certificates.ts';
 import type { Outgoing, OutgoingRequest } from '../contracts/outgoing.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';

@@ -8,7 +8,7 @@ import { readTextResponse, responseTo } from '../../base/http/client-response.ts
 import { jsonText } from '../../base/json-text.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Registry } from '../../base/metrics/registry.ts';
 import { until } from '../../base/testing/until.ts';

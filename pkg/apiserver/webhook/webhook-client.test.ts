@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { linux, testWith } from '../../base/testing/host-features.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
 import { functionOutgoing } from '../outgoing/function-outgoing.ts';

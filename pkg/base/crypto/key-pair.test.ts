@@ -1,5 +1,5 @@
 import { keyPairErrors } from './key-pair.ts';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../pki/certificates.ts';
 
 test('validates a certificate against its key', async () => {
   const day = 86_400_000;

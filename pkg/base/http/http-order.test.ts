@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../pki/certificates.ts';
 import { endInChunks } from './http-limits.ts';
 import { serveInOrder } from './http-order.ts';
 

@@ -1,6 +1,6 @@
 import { formatTime } from '../../api/meta/time.ts';
 import type { PodCertificateRequestSpec, PodCertificateRequestStatus } from '../../generated/types/certificates-v1.ts';
-import { signRequest, type KeyPair } from '../../pki/certificates.ts';
+import { signRequest, type KeyPair } from '../../base/pki/certificates.ts';
 import { pemText } from '../../base/x509/pem.ts';
 
 /** Returns the status with which a signer issues a request: the longest lifetime, with renewal after half of it. */

@@ -2,8 +2,8 @@
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { type FileSetId, keepRunningLabel, type KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { CheckpointImages, ImagesByNode } from '../../images/retention/checkpoint-images.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { CheckpointImages, ImagesByNode } from '../images/retention/checkpoint-images.ts';
 
 /** The checkpoint that the commands use unless the user names another. */
 export const defaultCheckpoint = 'default';

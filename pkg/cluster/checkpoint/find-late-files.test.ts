@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
 import { type Boot, findLateFiles } from './find-late-files.ts';
 
 interface Scenario {

@@ -5,7 +5,7 @@
  * to a checkpoint boots the cluster several times if it has to.
  */
 import type { Clock } from '../../base/clock.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
 import type { FileSetId } from '../../kubelet/contracts/rollback-calls.ts';
 import { type Judge, readyMs, type Stall } from './wait-until-ready.ts';
 

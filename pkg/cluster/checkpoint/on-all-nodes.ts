@@ -1,5 +1,5 @@
-import { finishAll } from '../../host/in-parallel.ts';
-import type { ImagesByNode } from '../../images/retention/checkpoint-images.ts';
+import { finishAll } from '../host/in-parallel.ts';
+import type { ImagesByNode } from '../images/retention/checkpoint-images.ts';
 import type { ClusterAgents, NodeCalls } from './contracts.ts';
 
 /** Calls all nodes at once. It waits for every call, even if one of them fails. */

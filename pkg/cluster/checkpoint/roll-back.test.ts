@@ -6,10 +6,10 @@ import type { Lease } from '../../generated/types/coordination-v1.ts';
 import type { Endpoints, Node, Pod } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { ClusterAgents, NodeCalls, NodeExpectations } from './contracts.ts';
-import { MemoryCheckpoints } from './objects/memory-checkpoints.fixture.ts';
-import { MemoryObjectStore } from './objects/memory-store.ts';
-import { ObjectSession } from './objects/object-session.ts';
-import { objectsIn } from './objects/object-store.ts';
+import { MemoryCheckpoints } from '../../node/checkpoint/objects/memory-checkpoints.fixture.ts';
+import { MemoryObjectStore } from '../../node/checkpoint/objects/memory-store.ts';
+import { ObjectSession } from '../../node/checkpoint/objects/object-session.ts';
+import { objectsIn } from './stored/object-store.ts';
 import { rollBack } from './roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from './take-checkpoint.ts';
 

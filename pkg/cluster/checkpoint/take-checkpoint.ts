@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { SnapshotOptions } from '../../cluster-model/contracts/workload-cluster.ts';
+import type { SnapshotOptions } from '../model/contracts/workload-cluster.ts';
 import { cannotRestartPods, cannotSaveVolume, type CheckpointPlan, type ClusterAgents } from './contracts.ts';
 import { listImagesByNode, onAllNodes } from './on-all-nodes.ts';
 import { rollBack, type RollbackOptions } from './roll-back.ts';

@@ -1,11 +1,11 @@
 /** Keeps the context of a cluster in the user's kubeconfig files. The caller holds the cluster's lock for a change. */
 import { existsSync } from 'node:fs';
 import { errorMessage } from '../../base/errors.ts';
-import { hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
-import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
-import type { ClusterRecord, StoredRecord } from '../../cluster-model/state/formats.ts';
-import { readConnection } from '../../host/connection.ts';
-import type { Environment } from '../../host/host-user.ts';
+import { hasSetting } from '../model/settings/cluster-spec.ts';
+import { writeRecord } from '../model/state/cluster-record.ts';
+import type { ClusterRecord, StoredRecord } from '../model/state/formats.ts';
+import { readConnection } from '../host/connection.ts';
+import type { Environment } from '../host/host-user.ts';
 import { isKindCluster, readableRecord, type ClusterLocation } from '../directories.ts';
 import { contextServer, isContextServer } from './context-server.ts';
 import {

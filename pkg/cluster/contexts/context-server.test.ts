@@ -1,6 +1,6 @@
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { kindConfig } from '../../cluster-model/settings/kind-config.ts';
-import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import { kindConfig } from '../model/settings/kind-config.ts';
+import { sandboxFiles, sandboxOf } from '../model/state/layout.ts';
 import { contextServer, isContextServer } from './context-server.ts';
 
 const specOf = (networking: Readonly<Record<string, string | number>>) => kindConfig({ networking }, '/', {}).spec;

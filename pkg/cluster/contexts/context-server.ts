@@ -1,8 +1,8 @@
 import { isJsonObject, textsOf } from '../../base/json.ts';
-import type { PortMapping } from '../../cluster-model/config/port-mappings.ts';
-import { apiPort } from '../../cluster-model/contracts/topology.ts';
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
-import { forwarderFiles, sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import type { PortMapping } from '../model/config/port-mappings.ts';
+import { apiPort } from '../model/contracts/topology.ts';
+import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
+import { forwarderFiles, sandboxFiles, sandboxOf } from '../model/state/layout.ts';
 
 /** Returns the mapping for kind's `apiServerAddress`: one that leads to the API server, whose certificate names it. */
 function apiServerMapping({ ports = [], kubeadmPatches = [] }: ClusterSpec): PortMapping | undefined {

@@ -1,8 +1,8 @@
 /** Finds the cluster to which the user's current context leads. */
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
-import { hasCluster } from '../../cluster-model/state/cluster-record.ts';
-import { readConnection } from '../../host/connection.ts';
+import { hasCluster } from '../model/state/cluster-record.ts';
+import { readConnection } from '../host/connection.ts';
 import { isSameDirectory, readableRecord, type ClusterDirectories, type ClusterLocation } from '../directories.ts';
 import { contextNames, recordedServer } from './cluster-context.ts';
 import { entryNames } from './kubeconfig-text.ts';

@@ -3,9 +3,9 @@ import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
-import { readConnection } from '../../host/connection.ts';
-import type { Environment } from '../../host/host-user.ts';
-import { allPids, readValue } from '../../host/proc.ts';
+import { readConnection } from '../host/connection.ts';
+import type { Environment } from '../host/host-user.ts';
+import { allPids, readValue } from '../host/proc.ts';
 import { contextOfKubeconfigs, kubeconfigFiles } from './user-kubeconfig.ts';
 
 function serverOfContext(env: Environment, context?: string): unknown {

@@ -7,9 +7,9 @@ import { attempt, errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
 import { isJsonObject, jsonObjects } from '../../base/json.ts';
-import type { Environment, HostUser } from '../../host/host-user.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import { ownHome } from '../../host/host-user.ts';
+import type { Environment, HostUser } from '../host/host-user.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import { ownHome } from '../host/host-user.ts';
 import { sudoUser } from '../home-directories.ts';
 import { KubeconfigTextError, parseEditable } from './kubeconfig-text.ts';
 

@@ -1,19 +1,19 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
 import { advice, type Advice, coxswain, joinAdvice } from '../../base/advice.ts';
 import { dockerChecks, engineLogoutCheck } from './docker/host-checks.ts';
-import { isUsable, type HostCheck } from '../../host/host-check.ts';
-import { logoutCheck } from '../../host/lingering.ts';
-import { podLimitChecks } from '../../host/pod-limits.ts';
-import { userCacheWarning } from '../../host/user-cache.ts';
-import { namespaceHostChecks, subordinateIdsCheck } from '../../host/namespace-checks.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { isUsable, type HostCheck } from '../host/host-check.ts';
+import { logoutCheck } from '../host/lingering.ts';
+import { podLimitChecks } from '../host/pod-limits.ts';
+import { userCacheWarning } from '../host/user-cache.ts';
+import { namespaceHostChecks, subordinateIdsCheck } from '../host/namespace-checks.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
 import { vagrantChecks } from './vagrant/host-checks.ts';
-import { checkSpec, supportsSettings, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { checkSpec, supportsSettings, type ClusterSpec } from '../model/settings/cluster-spec.ts';
 import { EngineObjects } from './docker/engine-objects.ts';
 import type { ClusterBackend, BackendContext } from './backend.ts';
 import { NamespacesBackend } from './namespaces/backend/namespaces-backend.ts';
 import { DockerBackend } from './docker/docker-backend.ts';
-import { driverTraits, requireFeatures, type DriverName } from '../../cluster-model/contracts/driver-features.ts';
+import { driverTraits, requireFeatures, type DriverName } from '../model/contracts/driver-features.ts';
 import { vagrantBackend } from './vagrant/vagrant-backend.ts';
 
 export async function openBackend(context: BackendContext): Promise<ClusterBackend> {

@@ -2,7 +2,7 @@
 import { formatAdvice } from '../../base/advice.ts';
 import type { BackendContext } from './backend.ts';
 import { initArguments } from '../modes/kubeadm/kubeadm-arguments.ts';
-import { rangesOf } from '../../cluster-model/config/address-ranges.ts';
+import { rangesOf } from '../model/config/address-ranges.ts';
 import { containerConfig } from './docker/container-config.ts';
 import type { EngineFacts } from './docker/engine.ts';
 import { sandboxConfigOf } from './namespaces/sandbox-config.ts';
@@ -14,8 +14,8 @@ import {
   settingRows,
   type ClusterSpec,
   type SettingName,
-} from '../../cluster-model/settings/cluster-spec.ts';
-import { completeSpec } from '../../cluster-model/settings/resolve.ts';
+} from '../model/settings/cluster-spec.ts';
+import { completeSpec } from '../model/settings/resolve.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { specsInContainer } from './docker/docker-backend.ts';
 

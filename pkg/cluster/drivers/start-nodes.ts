@@ -1,7 +1,7 @@
 /** What the back ends share that bootstrap Kubernetes from the host. */
 import { SystemClock } from '../../base/clock.ts';
 import type { Bootstrap } from '../modes/bootstrap.ts';
-import type { NodeDriver } from '../../cluster-model/contracts/node.ts';
+import type { NodeDriver } from '../model/contracts/node.ts';
 import { isHalfStopped, shutDownFirst } from '../modes/shutdown/shut-down.ts';
 import { changeVersion } from '../modes/upgrade/change-version.ts';
 import type { BackendContext, StartedCluster, Versions } from './backend.ts';

@@ -2,9 +2,9 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../cluster.ts';
-import { stateFiles } from '../../cluster-model/state/layout.ts';
+import { stateFiles } from '../model/state/layout.ts';
 import { fakeBackend, ownRecord, quietHost } from '../testing/fake-backend.ts';
-import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
+import { writeRecord } from '../model/state/cluster-record.ts';
 
 /** Creates two clusters with one mount, which the second has inherited as a fork of release 2.5.0 did. */
 async function clustersWithMount({ readOnly = false, authorityOfCopy = 'Y2E=' } = {}) {

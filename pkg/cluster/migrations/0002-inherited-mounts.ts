@@ -6,10 +6,10 @@ import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { advice, coxswain } from '../../base/advice.ts';
 import { attempt } from '../../base/errors.ts';
-import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import { readConnection } from '../../host/connection.ts';
-import { defaultStateDirectory, stateFiles } from '../../cluster-model/state/layout.ts';
+import type { HostMount } from '../model/config/cluster-settings.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import { readConnection } from '../host/connection.ts';
+import { defaultStateDirectory, stateFiles } from '../model/state/layout.ts';
 import type { Migration, MigrationContext } from './migration.ts';
 
 function authorityOf(stateDirectory: string): string | undefined {

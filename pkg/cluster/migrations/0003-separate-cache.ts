@@ -1,6 +1,6 @@
 /** If a cluster's cache was a symbolic link, release 2.4.0 and older gave its forks that link, and so the same cache. */
-import { cacheOf, sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
-import { isSharedLink } from '../../host/state-directory.ts';
+import { cacheOf, sandboxFiles, sandboxOf } from '../model/state/layout.ts';
+import { isSharedLink } from '../host/state-directory.ts';
 import { cloneCache } from '../drivers/namespaces/backend/clone-cache.ts';
 import type { Migration } from './migration.ts';
 

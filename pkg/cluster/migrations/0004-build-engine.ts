@@ -3,8 +3,8 @@
  * 2.4.0 also has hard links to the log and the sockets of its source's engine. The nodes keep all images.
  */
 import path from 'node:path';
-import { cacheFiles, cacheOf } from '../../cluster-model/state/layout.ts';
-import { removePath } from '../../host/removal.ts';
+import { cacheFiles, cacheOf } from '../model/state/layout.ts';
+import { removePath } from '../host/removal.ts';
 import type { Migration } from './migration.ts';
 
 const ofBuildah = ['storage', 'run', 'mounts'];

@@ -4,18 +4,12 @@
  */
 import path from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.ts';
-import { layoutOf } from '../../cluster-model/state/layout.ts';
-import { refFileName } from '../../images/changes/set-loaded-images.ts';
-import {
-  imageName,
-  loadedAnnotation,
-  loadedNames,
-  markLoaded,
-  type LayoutImage,
-} from '../../images/oci/layout-index.ts';
-import { OciLayout } from '../../images/oci/oci-layout.ts';
-import { isComponentImage } from '../../images/store/built-in-images.ts';
-import { imagesIfPresent, lastByName } from '../../images/store/cluster-images.ts';
+import { layoutOf } from '../model/state/layout.ts';
+import { refFileName } from '../images/changes/set-loaded-images.ts';
+import { imageName, loadedAnnotation, loadedNames, markLoaded, type LayoutImage } from '../images/oci/layout-index.ts';
+import { OciLayout } from '../images/oci/oci-layout.ts';
+import { isComponentImage } from '../images/store/built-in-images.ts';
+import { imagesIfPresent, lastByName } from '../images/store/cluster-images.ts';
 import type { Migration } from './migration.ts';
 
 const isMarked = (row: LayoutImage): boolean => row.annotations?.[loadedAnnotation] !== undefined;

@@ -2,16 +2,16 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { attempt, errorMessage } from '../../base/errors.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
-import { scriptCommand } from '../../host/shell-script.ts';
-import { discardNodeTemplate } from '../../images/node-images/node-template.ts';
-import { mergeLayersCommand } from '../../images/shared-layers/layer-commands.ts';
-import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../../images/shared-layers/layer-store.ts';
-import { isComponentLayer } from '../../images/store/built-in-images.ts';
-import { imagePlaces } from '../../images/store/cluster-images.ts';
-import { isFullDisk } from '../../cluster-model/state/disk-full.ts';
-import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
-import { StoredPath } from '../../cluster-model/state/stored-file.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { scriptCommand } from '../host/shell-script.ts';
+import { discardNodeTemplate } from '../images/node-images/node-template.ts';
+import { mergeLayersCommand } from '../images/shared-layers/layer-commands.ts';
+import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../images/shared-layers/layer-store.ts';
+import { isComponentLayer } from '../images/store/built-in-images.ts';
+import { imagePlaces } from '../images/store/cluster-images.ts';
+import { isFullDisk } from '../model/state/disk-full.ts';
+import { sandboxFiles, sandboxOf } from '../model/state/layout.ts';
+import { StoredPath } from '../model/state/stored-file.ts';
 import type { Migration, MigrationContext } from './migration.ts';
 
 /** Releases 2.4.0 and 2.5.0 wrote this file after the conversion. */

@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
-import { binFiles, binOf, cacheOf } from '../../cluster-model/state/layout.ts';
-import { isIntact, recordContents } from '../../cluster-model/state/tree-contents.ts';
-import { listDirectory } from '../../host/proc.ts';
-import { removePath } from '../../host/removal.ts';
-import { linkOrCopy } from '../../images/oci/oci-layout.ts';
-import { extraCniPlugins } from '../../rootfs/unpack-packages.ts';
+import { binFiles, binOf, cacheOf } from '../model/state/layout.ts';
+import { isIntact, recordContents } from '../model/state/tree-contents.ts';
+import { listDirectory } from '../host/proc.ts';
+import { removePath } from '../host/removal.ts';
+import { linkOrCopy } from '../images/oci/oci-layout.ts';
+import { extraCniPlugins } from '../rootfs/unpack-packages.ts';
 import type { Migration } from './migration.ts';
 
 /** Returns the directory of those plugins, if the cache still has such a root filesystem. */

@@ -6,9 +6,9 @@ import { lstatSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
-import { diskOverlays } from '../../cluster-model/state/node-disk.ts';
-import { listDirectory } from '../../host/proc.ts';
-import { removePath } from '../../host/removal.ts';
+import { diskOverlays } from '../model/state/node-disk.ts';
+import { listDirectory } from '../host/proc.ts';
+import { removePath } from '../host/removal.ts';
 import type { Migration } from './migration.ts';
 
 const mergedDirectories = new Set(['/usr', '/usr/local', '/var', '/opt']);

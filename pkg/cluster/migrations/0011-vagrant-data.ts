@@ -5,9 +5,9 @@
 import { mkdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
-import { stateFiles } from '../../cluster-model/state/layout.ts';
-import { listDirectory } from '../../host/proc.ts';
-import { removePath } from '../../host/removal.ts';
+import { stateFiles } from '../model/state/layout.ts';
+import { listDirectory } from '../host/proc.ts';
+import { removePath } from '../host/removal.ts';
 import { OwnedVms, vagrantDirectory } from '../drivers/vagrant/owned-vms.ts';
 import type { Migration } from './migration.ts';
 

@@ -9,9 +9,9 @@ import {
   sandboxFiles,
   sandboxOf,
   type DirectoryName,
-} from '../../cluster-model/state/layout.ts';
-import { removePath } from '../../host/removal.ts';
-import { isSharedLink, namesIn } from '../../host/state-directory.ts';
+} from '../model/state/layout.ts';
+import { removePath } from '../host/removal.ts';
+import { isSharedLink, namesIn } from '../host/state-directory.ts';
 import type { Migration } from './migration.ts';
 
 /** Release 1.36.0 wrote all of these, except for `layers-converted`. */

@@ -4,7 +4,7 @@
  * `kubeadm upgrade` has replaced it, so that file gets a copy that takes precedence.
  */
 import path from 'node:path';
-import { listDirectory } from '../../host/proc.ts';
+import { listDirectory } from '../host/proc.ts';
 import { kubeadmPaths } from '../../kubeadm/config/constants.ts';
 import { editOnDisk, plainPathOnDisk } from './edit-on-disk.ts';
 import type { Migration } from './migration.ts';

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { pathOnDisk } from '../model/state/node-disk.ts';
 import { splitControlPlane } from './0014-all-in-one.ts';
 
 const manifest = path.join(__dirname, '../../kubeadm/upgrade/testdata/all-in-one/2.5.0.yaml');

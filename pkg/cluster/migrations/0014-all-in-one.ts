@@ -6,7 +6,7 @@
 import { lstatSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { replaceFile } from '../../base/files/replace-file.ts';
-import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { pathOnDisk } from '../model/state/node-disk.ts';
 import { splitAllInOneManifests, type ManifestFiles } from '../../kubeadm/upgrade/migrations/all-in-one-manifests.ts';
 import { kubeadmConfigFile } from '../modes/kubeadm/join-token.ts';
 import { editOnDisk, plainPathOnDisk } from './edit-on-disk.ts';

@@ -1,5 +1,5 @@
 /** Converts a Docker cluster of release 2.0.0 or older, which has a container for each node. See README.md. */
-import { stateFiles } from '../../cluster-model/state/layout.ts';
+import { stateFiles } from '../model/state/layout.ts';
 import type { Migration } from './migration.ts';
 import { NodeContainersBackend } from './node-containers/node-containers-backend.ts';
 

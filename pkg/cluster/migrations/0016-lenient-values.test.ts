@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { pathOnDisk } from '../model/state/node-disk.ts';
 import { rewriteLenientValues, withStrictSettings } from './0016-lenient-values.ts';
 
 const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';

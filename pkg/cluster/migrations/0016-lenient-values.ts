@@ -5,8 +5,8 @@
 import { lstatSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
-import type { ComponentArg, KubeadmPatch } from '../../cluster-model/config/component-settings.ts';
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import type { ComponentArg, KubeadmPatch } from '../model/config/component-settings.ts';
+import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 import {
   rewriteLenientFiles,
   withStrictFields,

@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { addTree, userTreeStore } from '../../host/tree-store.ts';
+import { addTree, userTreeStore } from '../host/tree-store.ts';
 import { takeTreesOutOfCache } from './0017-trees-out-of-cache.ts';
 import type { MigrationContext } from './migration.ts';
 

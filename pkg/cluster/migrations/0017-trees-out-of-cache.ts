@@ -4,12 +4,12 @@
  */
 import { readlink, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { cacheFiles, cacheOf } from '../../cluster-model/state/layout.ts';
-import { isLiveReference } from '../../cluster-model/state/tree-reference.ts';
-import { linkTree } from '../../host/link-tree.ts';
-import { listDirectory } from '../../host/proc.ts';
-import { removePath } from '../../host/removal.ts';
-import { userTreeStore } from '../../host/tree-store.ts';
+import { cacheFiles, cacheOf } from '../model/state/layout.ts';
+import { isLiveReference } from '../model/state/tree-reference.ts';
+import { linkTree } from '../host/link-tree.ts';
+import { listDirectory } from '../host/proc.ts';
+import { removePath } from '../host/removal.ts';
+import { userTreeStore } from '../host/tree-store.ts';
 import type { Migration } from './migration.ts';
 
 export const takeTreesOutOfCache: Migration = {

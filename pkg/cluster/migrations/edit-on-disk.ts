@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
-import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { pathOnDisk } from '../model/state/node-disk.ts';
 
 /** Returns the host's path to a file of a stopped node, unless it is missing or a symbolic link leads to it. */
 export function plainPathOnDisk(disk: string, nodePath: string): string | undefined {

@@ -1,6 +1,6 @@
-import type { Progress } from '../../cluster-model/contracts/progress.ts';
-import type { ClusterSpec, CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
-import type { Installation } from '../../host/package-directory.ts';
+import type { Progress } from '../model/contracts/progress.ts';
+import type { ClusterSpec, CompleteSpec } from '../model/settings/cluster-spec.ts';
+import type { Installation } from '../host/package-directory.ts';
 import type { ClusterBackend } from '../drivers/backend.ts';
 
 export interface MigrationContext extends Installation {

@@ -3,9 +3,9 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { NamespacesBackend } from '../drivers/namespaces/backend/namespaces-backend.ts';
 import { LocalCluster } from '../cluster.ts';
-import { isCompleteSpec, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
-import { quickFlags } from '../../cluster-model/settings/quick-flags.ts';
-import { plannedNodes } from '../../cluster-model/settings/resolve.ts';
+import { isCompleteSpec, type ClusterSpec } from '../model/settings/cluster-spec.ts';
+import { quickFlags } from '../model/settings/quick-flags.ts';
+import { plannedNodes } from '../model/settings/resolve.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 
 // The host's cgroups are not part of these tests.

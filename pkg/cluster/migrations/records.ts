@@ -4,22 +4,17 @@
  */
 import { existsSync } from 'node:fs';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
-import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
-import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
-import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
-import { specOfQuickFlags } from '../../cluster-model/settings/quick-flags.ts';
-import { completeSpec } from '../../cluster-model/settings/resolve.ts';
-import { addOnsOfPhases } from '../../cluster-model/settings/setting-types.ts';
-import { hasRecord } from '../../cluster-model/state/cluster-record.ts';
-import { StoredFile } from '../../cluster-model/state/stored-file.ts';
-import {
-  listFormat,
-  type ClusterRecord,
-  type PartialRecord,
-  type StoredRecord,
-} from '../../cluster-model/state/formats.ts';
-import { kubeadmRanges } from '../../cluster-model/state/kubeadm-ranges.ts';
-import { binFiles, binOf, sandboxFiles, sandboxOf, stateFiles } from '../../cluster-model/state/layout.ts';
+import { driverTraits } from '../model/contracts/driver-features.ts';
+import { isControlPlane } from '../model/contracts/topology.ts';
+import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../model/settings/cluster-spec.ts';
+import { specOfQuickFlags } from '../model/settings/quick-flags.ts';
+import { completeSpec } from '../model/settings/resolve.ts';
+import { addOnsOfPhases } from '../model/settings/setting-types.ts';
+import { hasRecord } from '../model/state/cluster-record.ts';
+import { StoredFile } from '../model/state/stored-file.ts';
+import { listFormat, type ClusterRecord, type PartialRecord, type StoredRecord } from '../model/state/formats.ts';
+import { kubeadmRanges } from '../model/state/kubeadm-ranges.ts';
+import { binFiles, binOf, sandboxFiles, sandboxOf, stateFiles } from '../model/state/layout.ts';
 import { formerSandbox, type SandboxLocation } from './0001-rename-sandbox.ts';
 import { formerCniPlugins } from './0007-cni-plugins.ts';
 import { ownRelease } from './release.ts';

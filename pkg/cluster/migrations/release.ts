@@ -1,4 +1,4 @@
-import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
+import type { ClusterRecord } from '../model/state/formats.ts';
 import { migrations } from './migrations.ts';
 import { coxswainVersion } from '../../base/coxswain-version.ts';
 

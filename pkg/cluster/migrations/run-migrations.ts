@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { syncDirectory } from '../../base/files/replace-file.ts';
-import { withChanges } from '../../cluster-model/settings/cluster-spec.ts';
-import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
-import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
-import { ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
-import { listDirectory } from '../../host/proc.ts';
-import { Toolbox } from '../../host/toolbox.ts';
+import { withChanges } from '../model/settings/cluster-spec.ts';
+import { writeRecord } from '../model/state/cluster-record.ts';
+import type { ClusterRecord } from '../model/state/formats.ts';
+import { ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../model/state/layout.ts';
+import { listDirectory } from '../host/proc.ts';
+import { Toolbox } from '../host/toolbox.ts';
 import { rejectHostLinks } from '../drivers/namespaces/host-links.ts';
 import type { Migration, MigrationContext } from './migration.ts';
 import { migrations } from './migrations.ts';

@@ -1,9 +1,9 @@
 import { SystemClock } from '../../base/clock.ts';
-import { notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
-import { binFiles, sandboxFiles } from '../../cluster-model/state/layout.ts';
-import { updateTunnel } from '../../host-network/tunnel/tunnel.ts';
-import { sandboxPathsOf, sandboxPid } from '../../host/sandbox-process.ts';
-import { dockerCriSocket } from '../../images/node-images/node-runtime.ts';
+import { notRunningError } from '../model/contracts/cluster-error.ts';
+import { binFiles, sandboxFiles } from '../model/state/layout.ts';
+import { updateTunnel } from '../network/tunnel/tunnel.ts';
+import { sandboxPathsOf, sandboxPid } from '../host/sandbox-process.ts';
+import { dockerCriSocket } from '../images/node-images/node-runtime.ts';
 import type { BackendContext, ClusterBackend, ClusterStatus } from '../drivers/backend.ts';
 import { NamespacesBackend } from '../drivers/namespaces/backend/namespaces-backend.ts';
 import { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';

@@ -5,16 +5,16 @@ import path from 'node:path';
 import { formatAdvice } from '../../base/advice.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
-import { createCa } from '../../pki/certificates.ts';
-import type { NodeDriver } from '../../cluster-model/contracts/node.ts';
-import { Progress } from '../../cluster-model/contracts/progress.ts';
+import { createCa } from '../../base/pki/certificates.ts';
+import type { NodeDriver } from '../model/contracts/node.ts';
+import { Progress } from '../model/contracts/progress.ts';
 import { createApiPoller } from '../readiness/admin-client.ts';
 import { type Bootstrap, type BringUpOptions, bootNodes, rerunBootstrap } from './bootstrap.ts';
 import { KubeadmBootstrap, type AdminConnector } from './kubeadm/kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './kubeadm/join-token.ts';
-import { nodeSpecsOf } from '../../cluster-model/contracts/topology.ts';
+import { nodeSpecsOf } from '../model/contracts/topology.ts';
 import { FakeNode, type CommandHandler } from '../testing/fake-node.ts';
-import { completeSpec } from '../../cluster-model/settings/resolve.ts';
+import { completeSpec } from '../model/settings/resolve.ts';
 
 /** Ends at once, so the nodes are listed again. */
 const watch = async function* (): AsyncGenerator<never> {

@@ -1,18 +1,18 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import type { Clock } from '../../base/clock.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../../cluster-model/contracts/node.ts';
-import type { Progress } from '../../cluster-model/contracts/progress.ts';
-import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
-import type { DriverOptions } from '../../host/driver-options.ts';
-import { buildImages } from '../../rootfs/build-images.ts';
-import { layoutOf } from '../../cluster-model/state/layout.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../model/contracts/node.ts';
+import type { Progress } from '../model/contracts/progress.ts';
+import { isControlPlane } from '../model/contracts/topology.ts';
+import type { DriverOptions } from '../host/driver-options.ts';
+import { buildImages } from '../rootfs/build-images.ts';
+import { layoutOf } from '../model/state/layout.ts';
 import { trackBoots, type BootTimes } from '../readiness/boot-times.ts';
 import { withEarlyKeys } from './kubeadm/early-keys.ts';
 import { recoverEtcd } from './kubeadm/recover-etcd.ts';
 import { workloadsNotReady } from '../readiness/wait-for-pods.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { protectStateDirectory } from '../../host/private-state.ts';
+import { protectStateDirectory } from '../host/private-state.ts';
 
 export interface BringUpOptions extends DriverOptions {
   readonly driver: NodeDriver;

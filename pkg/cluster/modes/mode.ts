@@ -1,5 +1,5 @@
 import type { BringUpOptions } from './bootstrap.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
 import type { ShutdownMode } from './shutdown/shut-down.ts';
 import type { VersionMode } from './upgrade/change-version.ts';
 

@@ -1,5 +1,5 @@
 import { replaceExports } from '../../base/testing/simulated-host/simulated-host.ts';
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 
 const host = { digest: undefined as string | undefined, hasIdMapTools: true, lookups: 0 };
 replaceExports('images/outbound/registry-digest', {

@@ -1,11 +1,11 @@
 /** The demo must work on any host, so its new cluster gets the substitutes that other clusters get only on request. */
-import { isOfflineEnvironment } from '../../cluster-model/config/cluster-settings.ts';
-import { lastArg } from '../../cluster-model/config/component-settings.ts';
-import { type ClusterSpec, hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
-import type { Environment } from '../../host/host-user.ts';
-import { hasIdMapTools, isRoot, subordinateRanges } from '../../host/user-namespace.ts';
-import { isDigest } from '../../images/oci/oci.ts';
-import { resolveTag } from '../../images/outbound/registry-digest.ts';
+import { isOfflineEnvironment } from '../model/config/cluster-settings.ts';
+import { lastArg } from '../model/config/component-settings.ts';
+import { type ClusterSpec, hasSetting } from '../model/settings/cluster-spec.ts';
+import type { Environment } from '../host/host-user.ts';
+import { hasIdMapTools, isRoot, subordinateRanges } from '../host/user-namespace.ts';
+import { isDigest } from '../images/oci/oci.ts';
+import { resolveTag } from '../images/outbound/registry-digest.ts';
 
 /** The image of deploy/demo/nginx-deployment.yaml. */
 const demoImage = 'docker.io/library/nginx:1.26';

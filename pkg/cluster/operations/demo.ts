@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { advice, coxswain } from '../../base/advice.ts';
-import { builtInKubectl, type Kubectl } from '../../host/built-in-kubectl.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import type { Progress } from '../../cluster-model/contracts/progress.ts';
-import { checkResult } from '../../host/run-command.ts';
+import { builtInKubectl, type Kubectl } from '../host/built-in-kubectl.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import type { Progress } from '../model/contracts/progress.ts';
+import { checkResult } from '../host/run-command.ts';
 import type { RunningCluster } from '../cluster.ts';
-import { hasSetting } from '../../cluster-model/settings/cluster-spec.ts';
+import { hasSetting } from '../model/settings/cluster-spec.ts';
 import type { ClusterBackend } from '../drivers/backend.ts';
-import type { Installation } from '../../host/package-directory.ts';
-import { poll } from '../../host/poll.ts';
+import type { Installation } from '../host/package-directory.ts';
+import { poll } from '../host/poll.ts';
 
 export interface DemoHost extends Installation {
   readonly progress: Progress;

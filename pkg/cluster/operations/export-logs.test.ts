@@ -5,9 +5,9 @@ import { gitProject, untrackedFiles } from '../../base/testing/git-project.ts';
 import { installed, testWith } from '../../base/testing/host-features.ts';
 import { stub } from '../../base/testing/stub.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import type { CommandResult } from '../../cluster-model/contracts/node.ts';
-import { sandboxLog, sandboxLogs, sandboxOf } from '../../cluster-model/state/layout.ts';
-import { SecretValues } from '../../history/secret-values.ts';
+import type { CommandResult } from '../model/contracts/node.ts';
+import { sandboxLog, sandboxLogs, sandboxOf } from '../model/state/layout.ts';
+import { SecretValues } from '../../tools/history/secret-values.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { exportLogs, type LogSources } from './export-logs.ts';
 

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import type { CommandResult, ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
-import { sandboxOf, sandboxLog, sandboxLogs } from '../../cluster-model/state/layout.ts';
-import type { SecretValues } from '../../history/secret-values.ts';
+import type { CommandResult, ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
+import { sandboxOf, sandboxLog, sandboxLogs } from '../model/state/layout.ts';
+import type { SecretValues } from '../../tools/history/secret-values.ts';
 import { openLogDirectory } from './log-directory.ts';
 import { redactLog } from './redact-log.ts';
 

@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { withClusterLock } from '../../cluster-model/state/cluster-lock.ts';
-import { reportFullDisk } from '../../cluster-model/state/disk-full.ts';
-import { stateFiles } from '../../cluster-model/state/layout.ts';
-import { withoutGoneCas } from '../../host/host-paths.ts';
-import type { ImageBuild } from '../../rootfs/build-images.ts';
+import { withClusterLock } from '../model/state/cluster-lock.ts';
+import { reportFullDisk } from '../model/state/disk-full.ts';
+import { stateFiles } from '../model/state/layout.ts';
+import { withoutGoneCas } from '../host/host-paths.ts';
+import type { ImageBuild } from '../rootfs/build-images.ts';
 
 /** Runs a build in the cache of a state directory, while no other command writes to it. It needs no cluster. */
 export function withImageCache(request: ImageBuild, build: (target: ImageBuild) => Promise<void>): Promise<void> {

@@ -2,7 +2,7 @@ import { appendFile, lstat, mkdir, readdir, readFile, rm, writeFile } from 'node
 import path from 'node:path';
 import { ignoreErrno } from '../../base/errors.ts';
 import { entryPattern, ignoreInGit } from '../../base/files/git-ignore.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
 
 /** Has a line for each file that an export has written, so that the next export can tell it from the user's. */
 const listName = '.coxswain-logs';

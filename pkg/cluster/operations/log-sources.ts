@@ -1,6 +1,6 @@
-import { builtInKubectl } from '../../host/built-in-kubectl.ts';
-import { readConnection } from '../../host/connection.ts';
-import { readClusterSecrets } from '../../recording/record-on-failure.ts';
+import { builtInKubectl } from '../host/built-in-kubectl.ts';
+import { readConnection } from '../host/connection.ts';
+import { readClusterSecrets } from '../../tools/recording/record-on-failure.ts';
 import type { LogSources } from './export-logs.ts';
 
 /** Returns what `exportLogs` needs for a cluster in a state directory. */

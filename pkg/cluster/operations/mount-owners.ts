@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
-import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
-import { hasIdMapTools, isRoot, subordinateRanges } from '../../host/user-namespace.ts';
-import type { CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { driverTraits } from '../model/contracts/driver-features.ts';
+import { hasIdMapTools, isRoot, subordinateRanges } from '../host/user-namespace.ts';
+import type { CompleteSpec } from '../model/settings/cluster-spec.ts';
 
 /** With a single user ID, every container runs as the user, so owners never matter. */
 const mapsOwners = (): boolean => !isRoot() && hasIdMapTools() && subordinateRanges() !== undefined;

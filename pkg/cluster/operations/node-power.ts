@@ -1,10 +1,10 @@
 /** Stops, starts and pauses single nodes, for tests of node failures. */
 import { SystemClock } from '../../base/clock.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { Progress } from '../../cluster-model/contracts/progress.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { Progress } from '../model/contracts/progress.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
 import type { LocalCluster } from '../cluster.ts';
 import { stopWorkloads } from '../modes/shutdown/stop-workloads.ts';
 

@@ -1,8 +1,8 @@
 import { advice, type Advice, coxswain, joinAdvice } from '../../base/advice.ts';
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
-import type { ForwardedPort, ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
-import type { CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import type { ForwardedPort, ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
+import type { CompleteSpec } from '../model/settings/cluster-spec.ts';
 import { forwardedUrl } from './published-ports.ts';
 import { powerState, type StatusReport } from './read-status.ts';
 import type { RouteUrl } from './route-urls.ts';

@@ -2,13 +2,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SystemClock } from '../../base/clock.ts';
 import { keyOf } from '../../client/resource.ts';
-import { isNodeName } from '../../cluster-model/config/port-mappings.ts';
-import { stateFiles } from '../../cluster-model/state/layout.ts';
+import { isNodeName } from '../model/config/port-mappings.ts';
+import { stateFiles } from '../model/state/layout.ts';
 import type { ClusterBackend } from '../drivers/backend.ts';
 import { resolveUrl } from './route-urls.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
-import { notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ForwardedPort, PublishedPort, RequestedPort } from '../../cluster-model/contracts/node.ts';
+import { notRunningError } from '../model/contracts/cluster-error.ts';
+import type { ForwardedPort, PublishedPort, RequestedPort } from '../model/contracts/node.ts';
 import { connectAdmin } from '../readiness/admin-client.ts';
 import type { LocalCluster } from '../cluster.ts';
 import { type FindAddress, portUrl, type PublishedAddress } from './service-url.ts';

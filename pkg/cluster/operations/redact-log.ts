@@ -1,4 +1,4 @@
-import type { SecretValues } from '../../history/secret-values.ts';
+import type { SecretValues } from '../../tools/history/secret-values.ts';
 
 /** Other work can run between two pieces of this size. */
 const pieceChars = 2 ** 20;

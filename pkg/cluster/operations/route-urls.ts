@@ -4,9 +4,9 @@ import { advice, coxswain } from '../../base/advice.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import { poll } from '../../host/poll.ts';
+import { poll } from '../host/poll.ts';
 import { type FindAddress, portUrl, serviceUrl, waitForAddress } from './service-url.ts';
 import {
   controllerService,

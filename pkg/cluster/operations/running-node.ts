@@ -1,8 +1,8 @@
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
 import type { ClusterBackend, ClusterStatus } from '../drivers/backend.ts';
-import { hostnameOfNode, kindNameOf } from '../../cluster-model/contracts/topology.ts';
+import { hostnameOfNode, kindNameOf } from '../model/contracts/topology.ts';
 
 export function isNodeName(word: string): boolean {
   return /^[mw]\d*-k8s$/.test(word) || kindNameOf(word) !== undefined;

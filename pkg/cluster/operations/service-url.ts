@@ -5,11 +5,11 @@ import { OptionError } from '../../base/option-error.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { services } from '../../client/resources.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { PublishedPort } from '../../cluster-model/contracts/node.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { PublishedPort } from '../model/contracts/node.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
-import { poll } from '../../host/poll.ts';
+import { poll } from '../host/poll.ts';
 
 export type PublishedAddress = Pick<PublishedPort, 'host' | 'hostPort'>;
 

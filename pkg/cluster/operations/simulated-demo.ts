@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import { builtInCommand } from '../../host/built-in-kubectl.ts';
-import { stateFiles } from '../../cluster-model/state/layout.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import { builtInCommand } from '../host/built-in-kubectl.ts';
+import { stateFiles } from '../model/state/layout.ts';
 import { showNginx, type DemoHost } from './demo.ts';
 
 const controlPlaneFlags = ['--nodes=2', '--containers=simulated'];

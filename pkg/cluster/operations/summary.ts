@@ -2,7 +2,7 @@
 import { aboutCluster, advice, type Advice, coxswain } from '../../base/advice.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { lockHolder } from '../../cluster-model/state/cluster-lock.ts';
+import { lockHolder } from '../model/state/cluster-lock.ts';
 import { LocalCluster } from '../cluster.ts';
 import { recordedServer } from '../contexts/cluster-context.ts';
 import { selectorOf, type ClusterLocation } from '../directories.ts';

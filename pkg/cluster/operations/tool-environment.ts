@@ -1,5 +1,5 @@
-import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
-import type { Environment } from '../../host/host-user.ts';
+import { kubeconfigOf } from '../model/state/layout.ts';
+import type { Environment } from '../host/host-user.ts';
 
 /** With these, Helm, Helmfile, Skaffold, Terraform and the client libraries bypass the kubeconfig or its context. */
 const otherClusterPattern =

@@ -6,14 +6,14 @@ import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { adminEntries, withServer, withTlsServerName } from '../../host/admin-kubeconfig.ts';
-import { provideConnectionFile, saveConnection } from '../../host/connection.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { adminEntries, withServer, withTlsServerName } from '../host/admin-kubeconfig.ts';
+import { provideConnectionFile, saveConnection } from '../host/connection.ts';
 import { apiComponents } from './component-failures.ts';
 import { whileComponentsRun } from './watch-components.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
-import { stateFiles } from '../../cluster-model/state/layout.ts';
-import type { Progress } from '../../cluster-model/contracts/progress.ts';
+import { stateFiles } from '../model/state/layout.ts';
+import type { Progress } from '../model/contracts/progress.ts';
 
 export interface AdminOptions {
   readonly stateDirectory: string;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
 
 /**
  * Maps a node name to a time just before the node booted, on the node's clock. Any status from before that time is

@@ -2,8 +2,8 @@
 import { at } from '../../api/behavior.ts';
 import type { Clock } from '../../base/clock.ts';
 import { jsonObjects, textOrEmpty } from '../../base/json.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
 import { failureOfRun, messageOfLine, runsOfService } from './exit-reason.ts';
 import { componentOfManifest, readStaticManifests, type StaticManifest } from './static-manifests.ts';
 

@@ -1,8 +1,8 @@
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
-import { ClusterError, type ClusterErrorCode } from '../../cluster-model/contracts/cluster-error.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import { ClusterError, type ClusterErrorCode } from '../model/contracts/cluster-error.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
 import { untilAborted } from '../../base/signals.ts';
 
 export interface NodeCommandOptions {

@@ -4,8 +4,8 @@ import { apiReference } from '../../api/api-references.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { parseManifest } from '../../kubelet/sources/static-pods.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
 
 const directory = '/etc/kubernetes/manifests';
 /** Prints the name and the content of each file, with a null byte after each. */

@@ -5,7 +5,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { daemonSets, pods } from '../../client/resources.ts';
 import type { DaemonSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { poll } from '../../host/poll.ts';
+import { poll } from '../host/poll.ts';
 import { isOfOtherBuild, isOfThisBuild } from '../../kubeadm/plan/image-builds.ts';
 
 type Lister = Pick<ApiClient, 'list'>;

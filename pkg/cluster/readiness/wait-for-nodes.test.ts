@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../base/clock.ts';
 import { aborted } from '../../base/signals.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
 import { type NodeWait, waitForNodes } from './wait-for-nodes.ts';
 
 test('the nodes are listed once, and a watch reports when they are Ready', async () => {

@@ -4,9 +4,9 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
 import type { Node, NodeList } from '../../generated/types/core-v1.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../cluster-model/contracts/topology.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode } from '../model/contracts/topology.ts';
 
 /** Sends a GET request to the API server. Resolves with undefined if the request fails. */
 export type ApiPoller = <T>(path: string) => Promise<T | undefined>;

@@ -1,7 +1,7 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
 
 const namesMax = 10;

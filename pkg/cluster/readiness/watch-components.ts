@@ -2,9 +2,9 @@
 import { advice, coxswain } from '../../base/advice.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { linkSignal, untilAborted } from '../../base/signals.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import { hostnameOfNode, isControlPlane } from '../../cluster-model/contracts/topology.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import { hostnameOfNode, isControlPlane } from '../model/contracts/topology.ts';
 import { canInspect, NodeInspector, type ComponentFailure } from './component-failures.ts';
 
 const lookMs = 1_000;

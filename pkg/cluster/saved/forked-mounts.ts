@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { advice, type Advice, formatAdvice, setting } from '../../base/advice.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { shareNode, type HostMount } from '../../cluster-model/config/cluster-settings.ts';
-import { flagFiles } from '../../host/host-paths.ts';
-import type { CompleteSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import { shareNode, type HostMount } from '../model/config/cluster-settings.ts';
+import { flagFiles } from '../host/host-paths.ts';
+import type { CompleteSpec } from '../model/settings/cluster-spec.ts';
 import { holdsVolumes } from './mounted-volumes.ts';
 
 export interface ForkedMounts {

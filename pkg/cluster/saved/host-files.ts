@@ -1,8 +1,8 @@
 import { lstat, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ignoreErrno } from '../../base/errors.ts';
-import { nodeDirectory } from '../../cluster-model/state/layout.ts';
-import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { nodeDirectory } from '../model/state/layout.ts';
+import { pathOnDisk } from '../model/state/node-disk.ts';
 
 /**
  * Reports whether a node's copy of a file such as /etc/passwd has only the host's lines and those that each boot

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, symlinkSync,
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { createCa, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, type KeyPair } from '../../base/pki/certificates.ts';
 import { withKeptCa } from './keep-ca.ts';
 
 const dayMs = 86_400_000;

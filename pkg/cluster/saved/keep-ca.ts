@@ -4,14 +4,13 @@ import { readFile, realpath, rename, stat } from 'node:fs/promises';
 import { makeReadableDirectory } from '../../base/files/readable-directory.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
-import type { KeyPair } from '../../pki/certificates.ts';
-import { readPart } from '../../snapshot/node-file.ts';
-import type { SavedKeys } from '../../snapshot/node/save-node.ts';
-import { openSavedFile } from '../../snapshot/open-saved-file.ts';
-import { quickStateFile } from '../../cluster-model/config/quick-node.ts';
-import { isControlPlane } from '../../cluster-model/contracts/topology.ts';
-import { nodeDirectory, sandboxFiles } from '../../cluster-model/state/layout.ts';
-import { pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import type { KeyPair } from '../../base/pki/certificates.ts';
+import { readPart, type SavedKeys } from '../saved-files/node-file.ts';
+import { openSavedFile } from '../saved-files/open-saved-file.ts';
+import { quickStateFile } from '../model/config/quick-node.ts';
+import { isControlPlane } from '../model/contracts/topology.ts';
+import { nodeDirectory, sandboxFiles } from '../model/state/layout.ts';
+import { pathOnDisk } from '../model/state/node-disk.ts';
 
 const pkiDirectory = '/etc/kubernetes/pki';
 

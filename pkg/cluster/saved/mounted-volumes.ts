@@ -6,12 +6,12 @@
 import { lstatSync } from 'node:fs';
 import path from 'node:path';
 import { claimDirectoriesRoot } from '../../api/claim-directories.ts';
-import { isAtOrBelow, mountsOfNode, type HostMount } from '../../cluster-model/config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-model/contracts/cluster-error.ts';
-import { removePath } from '../../host/removal.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
-import { nodeDirectory } from '../../cluster-model/state/layout.ts';
-import { kindVolumes, pathOnDisk } from '../../cluster-model/state/node-disk.ts';
+import { isAtOrBelow, mountsOfNode, type HostMount } from '../model/config/cluster-settings.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import { removePath } from '../host/removal.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { nodeDirectory } from '../model/state/layout.ts';
+import { kindVolumes, pathOnDisk } from '../model/state/node-disk.ts';
 
 export function holdsVolumes({ nodePath, readOnly }: HostMount): boolean {
   const mountPoint = path.posix.resolve('/', nodePath);

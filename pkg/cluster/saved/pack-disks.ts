@@ -2,11 +2,11 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { tarCreateFlags, tarRecordFlag } from '../../base/archive/extract-tar.ts';
-import type { CommandResult } from '../../cluster-model/contracts/node.ts';
-import { sandboxFiles } from '../../cluster-model/state/layout.ts';
-import { persistentPaths } from '../../cluster-model/state/node-disk.ts';
-import { checkResult } from '../../host/run-command.ts';
-import { toolboxFor } from '../../host/toolbox.ts';
+import type { CommandResult } from '../model/contracts/node.ts';
+import { sandboxFiles } from '../model/state/layout.ts';
+import { persistentPaths } from '../model/state/node-disk.ts';
+import { checkResult } from '../host/run-command.ts';
+import { toolboxFor } from '../host/toolbox.ts';
 
 export interface PackRequest {
   /** The directory that contains `nodes`. */

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { notRunningError } from '../../cluster-model/contracts/cluster-error.ts';
-import { freezeCgroup, freezerOf, waitUntilPaused } from '../../host/cgroups.ts';
-import { childPids, processState, signalProcess } from '../../host/proc.ts';
-import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
+import { notRunningError } from '../model/contracts/cluster-error.ts';
+import { freezeCgroup, freezerOf, waitUntilPaused } from '../host/cgroups.ts';
+import { childPids, processState, signalProcess } from '../host/proc.ts';
+import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../host/sandbox-process.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 

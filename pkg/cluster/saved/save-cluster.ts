@@ -2,24 +2,24 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, open, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import type { ClusterNode } from '../../cluster-model/contracts/node.ts';
-import type { Progress } from '../../cluster-model/contracts/progress.ts';
-import { currentRootfs } from '../../host/rootfs.ts';
-import type { HostMount } from '../../cluster-model/config/cluster-settings.ts';
-import { isControlPlane, type NodeSpec } from '../../cluster-model/contracts/topology.ts';
-import { clusterBlobStores, imagePlaces } from '../../images/store/cluster-images.ts';
-import type { ImageUser } from '../../images/retention/image-users.ts';
-import { imageName } from '../../images/oci/layout-index.ts';
+import type { ClusterNode } from '../model/contracts/node.ts';
+import type { Progress } from '../model/contracts/progress.ts';
+import { currentRootfs } from '../host/rootfs.ts';
+import type { HostMount } from '../model/config/cluster-settings.ts';
+import { isControlPlane, type NodeSpec } from '../model/contracts/topology.ts';
+import { clusterBlobStores, imagePlaces } from '../images/store/cluster-images.ts';
+import type { ImageUser } from '../images/retention/image-users.ts';
+import { imageName } from '../images/oci/layout-index.ts';
 import { filesOfBoot } from './host-files.ts';
 import { copyMountedVolumes } from './mounted-volumes.ts';
 import { packDisks, type PackedDisks } from './pack-disks.ts';
 import { whilePaused } from './pause-sandbox.ts';
-import { imagesOf, imagesToSave, isBuiltImage } from './node-images.ts';
-import { formatVersion, type ClusterManifest } from '../../snapshot/cluster-file.ts';
-import { removePath } from '../../host/removal.ts';
-import { reportFullDisk } from '../../cluster-model/state/disk-full.ts';
-import { sandboxFiles, cacheOf } from '../../cluster-model/state/layout.ts';
-import { sandboxPathsOf } from '../../host/sandbox-process.ts';
+import { imagesOf, imagesToSave, isBuiltImage } from '../images/store/images-to-save.ts';
+import { formatVersion, type ClusterManifest } from '../saved-files/cluster-file.ts';
+import { removePath } from '../host/removal.ts';
+import { reportFullDisk } from '../model/state/disk-full.ts';
+import { sandboxFiles, cacheOf } from '../model/state/layout.ts';
+import { sandboxPathsOf } from '../host/sandbox-process.ts';
 
 /** A point-in-time copy of a cluster: a directory with `manifest.json`, `images` and the compressed `disks`. */
 export interface ClusterCopy {

@@ -1,8 +1,8 @@
 import { readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { attempt } from '../../base/errors.ts';
-import { isProcessAlive, processName } from '../../cluster-model/state/cluster-lock.ts';
-import type { ClusterOwner } from '../../cluster-model/state/formats.ts';
+import { isProcessAlive, processName } from '../model/state/cluster-lock.ts';
+import type { ClusterOwner } from '../model/state/formats.ts';
 
 function pidScope(): string {
   return [hostname(), attempt(() => readlinkSync('/proc/self/ns/pid'))].join(' ');

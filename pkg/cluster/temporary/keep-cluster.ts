@@ -1,6 +1,6 @@
 import { must } from '../../base/assert.ts';
-import { writeRecord } from '../../cluster-model/state/cluster-record.ts';
-import { sandboxFiles, sandboxOf } from '../../cluster-model/state/layout.ts';
+import { writeRecord } from '../model/state/cluster-record.ts';
+import { sandboxFiles, sandboxOf } from '../model/state/layout.ts';
 import type { LocalCluster } from '../cluster.ts';
 import { syncFiles } from '../drivers/namespaces/backend/sandbox-files.ts';
 

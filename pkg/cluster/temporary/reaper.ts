@@ -10,11 +10,11 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterHost } from '../drivers/backend.ts';
 import { openBackend } from '../drivers/drivers.ts';
-import { Progress } from '../../cluster-model/contracts/progress.ts';
-import { builtInCommand } from '../../host/built-in-kubectl.ts';
-import { ownInstallation } from '../../host/package-directory.ts';
+import { Progress } from '../model/contracts/progress.ts';
+import { builtInCommand } from '../host/built-in-kubectl.ts';
+import { ownInstallation } from '../host/package-directory.ts';
 import { Clusters } from '../clusters.ts';
-import { hostServiceEnvironment } from '../../host/cluster-environment.ts';
+import { hostServiceEnvironment } from '../host/cluster-environment.ts';
 
 /** A shell waits with little memory. In the background it is no descendant of the owner, whose tree an IDE may kill. */
 const waitInBackground = '(read -r line || exec "$@") <&3 &';

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../drivers/backend.ts';
-import { hasSharedBuild } from '../../rootfs/shared-cache.ts';
-import { kubeconfigOf } from '../../cluster-model/state/layout.ts';
+import { hasSharedBuild } from '../rootfs/shared-cache.ts';
+import { kubeconfigOf } from '../model/state/layout.ts';
 import { fakeBackend, quietHost, startedCluster } from '../testing/fake-backend.ts';
 import { currentOwner } from './cluster-owner.ts';
 import { clustersDirectory } from '../home-directories.ts';
@@ -13,14 +13,14 @@ import { startReaper } from './reaper.ts';
 import type { RemovableCluster } from './temporary-cluster.ts';
 import { createUnchecked } from '../testing/create-unchecked.ts';
 import { must } from '../../base/assert.ts';
-import type { ClusterOwner } from '../../cluster-model/state/formats.ts';
+import type { ClusterOwner } from '../model/state/formats.ts';
 import { LocalCluster } from '../cluster.ts';
 import { selectCluster } from '../select.ts';
 import { ClusterDirectories } from '../directories.ts';
 import { temporaryClusterName } from './temporary-name.ts';
 
 jest.mock('./reaper.ts', () => ({ startReaper: jest.fn() }));
-jest.mock('../../rootfs/shared-cache.ts', () => ({ hasSharedBuild: jest.fn() }));
+jest.mock('../rootfs/shared-cache.ts', () => ({ hasSharedBuild: jest.fn() }));
 
 const spec = { driver: 'namespaces' } as const;
 const dismissReaper = jest.fn();

@@ -2,16 +2,16 @@
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { ClusterHost } from '../drivers/backend.ts';
-import { driverTraits } from '../../cluster-model/contracts/driver-features.ts';
-import type { StopOptions } from '../../cluster-model/contracts/node.ts';
+import { driverTraits } from '../model/contracts/driver-features.ts';
+import type { StopOptions } from '../model/contracts/node.ts';
 import type { RunningCluster } from '../cluster.ts';
-import { hasSharedBuild } from '../../rootfs/shared-cache.ts';
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
-import { withClusterLock } from '../../cluster-model/state/cluster-lock.ts';
+import { hasSharedBuild } from '../rootfs/shared-cache.ts';
+import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
+import { withClusterLock } from '../model/state/cluster-lock.ts';
 import { currentOwner } from './cluster-owner.ts';
 import { Clusters } from '../clusters.ts';
 import { startReaper } from './reaper.ts';
-import type { ClusterOwner } from '../../cluster-model/state/formats.ts';
+import type { ClusterOwner } from '../model/state/formats.ts';
 
 export interface RemovableCluster extends RunningCluster {
   /** Deletes the cluster. It can be called more than once. */

@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
+import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 import type { Clusters } from '../clusters.ts';
 import { createCluster, type CreatedCluster, type CreateRequest } from '../create.ts';
 

@@ -1,9 +1,9 @@
 import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../drivers/backend.ts';
-import { Progress } from '../../cluster-model/contracts/progress.ts';
+import { Progress } from '../model/contracts/progress.ts';
 import { FakeNode } from './fake-node.ts';
-import type { ClusterSpec } from '../../cluster-model/settings/cluster-spec.ts';
-import { completeSpec } from '../../cluster-model/settings/resolve.ts';
-import type { ClusterRecord } from '../../cluster-model/state/formats.ts';
+import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
+import { completeSpec } from '../model/settings/resolve.ts';
+import type { ClusterRecord } from '../model/state/formats.ts';
 import { ownRelease } from '../migrations/release.ts';
 
 /** Returns a host that prints nothing, and whose clusters have these back ends. */

@@ -1,4 +1,4 @@
-import type { ClusterNode, CommandOptions, CommandResult } from '../../cluster-model/contracts/node.ts';
+import type { ClusterNode, CommandOptions, CommandResult } from '../model/contracts/node.ts';
 
 /** Returns the result of a command line, or undefined for a success without output. */
 export type CommandHandler = (command: string) => Partial<CommandResult> | undefined;

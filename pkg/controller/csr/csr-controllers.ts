@@ -1,5 +1,5 @@
-import { signRequest, type KeyPair } from '../../pki/certificates.ts';
-import { parseSigningRequest, type ParsedSigningRequest } from '../../pki/signing-requests.ts';
+import { signRequest, type KeyPair } from '../../base/pki/certificates.ts';
+import { parseSigningRequest, type ParsedSigningRequest } from '../../base/pki/signing-requests.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
 import { formatTime } from '../../api/meta/time.ts';

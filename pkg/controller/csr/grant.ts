@@ -1,6 +1,6 @@
 import { formatTime } from '../../api/meta/time.ts';
 import type { CertificateSigningRequestSpec } from '../../generated/types/certificates-v1.ts';
-import type { CertificateTerms } from '../../pki/certificates.ts';
+import type { CertificateTerms } from '../../base/pki/certificates.ts';
 
 export interface SignerTimes {
   /** The maximum certificate duration, which is also the default. */

@@ -1,4 +1,4 @@
-import type { ParsedSigningRequest } from '../../pki/signing-requests.ts';
+import type { ParsedSigningRequest } from '../../base/pki/signing-requests.ts';
 import type { CertificateSigningRequestSpec } from '../../generated/types/certificates-v1.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 

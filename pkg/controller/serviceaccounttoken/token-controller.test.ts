@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { decodeJwt, jwtVerify } from 'jose';
 import { secrets, serviceAccounts } from '../../client/resources.ts';
 import type { Secret, ServiceAccount } from '../../generated/types/core-v1.ts';
-import { generateKeysSync } from '../../pki/keys.ts';
+import { generateKeysSync } from '../../base/pki/keys.ts';
 import { withRig } from '../testing/rig.ts';
 import { tokenController, tokenSecretType } from './token-controller.ts';
 

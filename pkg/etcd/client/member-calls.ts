@@ -1,7 +1,7 @@
 import { connect as connectPlain, isIP, type Socket } from 'node:net';
 import { afterIoTimeout, type Clock, type Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
-import { connectVerified } from '../../pki/verify-peer.ts';
+import { connectVerified } from '../../base/pki/verify-peer.ts';
 import { GrpcConnection, type CallStream } from '../../transport/grpc/grpc-connection.ts';
 import type { CallOutcome } from '../../transport/grpc/client-call.ts';
 import { EtcdError, fromStatus } from './errors.ts';

@@ -2,8 +2,8 @@
 import { connect, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
-import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
-import { connectVerified, type VerifiedOptions } from '../../pki/verify-peer.ts';
+import { verifyingCredentials } from '../../base/pki/grpc-credentials.ts';
+import { connectVerified, type VerifiedOptions } from '../../base/pki/verify-peer.ts';
 import { exclusionReason } from '../tls/certificate-rules.ts';
 import { readTlsFiles, tlsFilesStamp } from '../tls/tls-files.ts';
 import type { TlsPolicy } from '../tls/tls-policy.ts';

@@ -8,7 +8,7 @@ import { Server } from '@grpc/grpc-js';
 import { SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger, type Logger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import { derInteger, sequence, time } from '../../base/x509/der.ts';
 import { defaultPeerPolicy } from '../tls/testing/policies.ts';
 import type { TlsPolicy } from '../tls/tls-policy.ts';

@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
 import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { peerCertificate } from '../../pki/verify-peer.ts';
+import { peerCertificate } from '../../base/pki/verify-peer.ts';
 import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
 import type { ServerCall } from '../../transport/grpc/server-call.ts';
 import { anonymous, type Caller } from '../server/access-rules.ts';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import { addressMismatch, type NameResolver } from './certificate-rules.ts';
 
 const notFound = () => Promise.reject(new Error('not found'));

@@ -4,8 +4,8 @@ import { lookup, lookupService } from 'node:dns/promises';
 import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
 import { certificateDetails } from '../../base/x509/certificate-details.ts';
-import { sentIssuers } from '../../pki/chains.ts';
-import { checkServerName, hostMismatch } from '../../pki/server-checks.ts';
+import { sentIssuers } from '../../base/pki/chains.ts';
+import { checkServerName, hostMismatch } from '../../base/pki/server-checks.ts';
 import { canonicalSerial, revokedSerials } from './revocation-list.ts';
 import type { TlsPolicy } from './tls-policy.ts';
 

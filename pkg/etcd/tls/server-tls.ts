@@ -1,7 +1,7 @@
 import { createSecureContext, type SecureContextOptions, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
 import { must } from '../../base/assert.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { clientCertificateError, noResumption, peerCertificate } from '../../pki/verify-peer.ts';
+import { clientCertificateError, noResumption, peerCertificate } from '../../base/pki/verify-peer.ts';
 import { addressMismatch, exclusionReason } from './certificate-rules.ts';
 import { revokedSerials } from './revocation-list.ts';
 import { readTlsFiles, tlsFilesStamp } from './tls-files.ts';

@@ -2,7 +2,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { explain } from '../config/kubeadm-error.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { OptionError } from '../../base/options.ts';
-import { createCertificate } from '../../pki/certificates.ts';
+import { createCertificate } from '../../base/pki/certificates.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { completeCluster } from '../config/defaults.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';

@@ -2,7 +2,7 @@ import { request as requestPlain } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { connect, isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { connectVerified } from '../../pki/verify-peer.ts';
+import { connectVerified } from '../../base/pki/verify-peer.ts';
 import { readTextResponse, responseTo, type TextResponse } from '../../base/http/client-response.ts';
 
 export interface SendOptions {

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
 import type { JoinConfiguration, TokenDiscovery } from '../config/kinds.ts';
 import { joinCommandLine, publicKeyHash } from '../init/join-command.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { ShellResult } from '../../base/shell/persistent-shell.ts';
-import { processContext, scriptsVariable } from '../../systemd/command.ts';
-import { runSystemctl } from '../../systemd/systemctl/systemctl.ts';
-import { servicesDirectory } from '../../systemd/units/service-state.ts';
+import { processContext, scriptsVariable } from '../../node/systemd/command.ts';
+import { runSystemctl } from '../../node/systemd/systemctl/systemctl.ts';
+import { servicesDirectory } from '../../node/systemd/units/service-state.ts';
 import { runCommand } from './run-command.ts';
 
 /** On a node of a local cluster, systemctl runs in this process, which saves three starts of Node.js for each node. */

@@ -2,8 +2,8 @@
 import { must } from '../../base/assert.ts';
 import { stub } from '../../base/testing/stub.ts';
 import { ClientError } from '../../client/client-error.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
-import type { KeyPair } from '../../pki/pem-pair.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
+import type { KeyPair } from '../../base/pki/pem-pair.ts';
 import { downloadCertificates } from '../cluster/certificate-copies.ts';
 import { createFixture, type NodeFixture, nodeOf, startMs } from '../testing/fixture.ts';
 import {

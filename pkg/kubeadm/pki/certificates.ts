@@ -4,9 +4,9 @@ import { firstCertificate, parseCertificates } from '../../base/crypto/parse-cer
 import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { parseIp } from '../../base/ip-address.ts';
-import { certifyCaKeys, certifyKeys, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
-import { privateKeyPem } from '../../pki/keys.ts';
-import { hostMismatch } from '../../pki/server-checks.ts';
+import { certifyCaKeys, certifyKeys, type CertificateRequest, type KeyPair } from '../../base/pki/certificates.ts';
+import { privateKeyPem } from '../../base/pki/keys.ts';
+import { hostMismatch } from '../../base/pki/server-checks.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';

@@ -1,14 +1,14 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { parseCertificates } from '../../base/crypto/parse-certificates.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { certifyKeys, type KeyPair } from '../../pki/certificates.ts';
+import { certifyKeys, type KeyPair } from '../../base/pki/certificates.ts';
 import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { adminGroup, kubeadmPaths } from '../config/constants.ts';
 import { leafLifetime, readCa, type CertificateContext } from './certificates.ts';
 import { takeKeys } from './prepared-keys.ts';
-import { generateKeys } from '../../pki/keys.ts';
+import { generateKeys } from '../../base/pki/keys.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 
 export type KubeconfigCredential =

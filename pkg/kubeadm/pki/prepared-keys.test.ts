@@ -1,5 +1,5 @@
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { generateKeysSync } from '../../pki/keys.ts';
+import { generateKeysSync } from '../../base/pki/keys.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { NodeFiles } from '../node/files.ts';

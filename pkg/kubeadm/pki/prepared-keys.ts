@@ -3,7 +3,7 @@ import { createPublicKey } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
 import { attempt } from '../../base/errors.ts';
-import { generateKeys, type KeyObjects } from '../../pki/keys.ts';
+import { generateKeys, type KeyObjects } from '../../base/pki/keys.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';

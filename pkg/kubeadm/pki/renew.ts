@@ -1,5 +1,5 @@
 import { formatIp } from '../../base/ip-address.ts';
-import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import { defaultEncryptionAlgorithm } from '../config/defaults.ts';
 import { algorithmIsGiven, type ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';

@@ -1,4 +1,4 @@
-import { createSigningRequest } from '../../pki/signing-requests.ts';
+import { createSigningRequest } from '../../base/pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';

@@ -3,7 +3,7 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
-import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import { startMs } from './fixture.ts';

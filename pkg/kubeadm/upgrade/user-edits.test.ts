@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { privateKeyPem } from '../../pki/keys.ts';
+import { privateKeyPem } from '../../base/pki/keys.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { defaultCriSocket, defaultTimeouts } from '../config/defaults.ts';

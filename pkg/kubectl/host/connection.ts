@@ -4,7 +4,7 @@ import https from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
-import { verifyingAgent } from '../../pki/verify-peer.ts';
+import { verifyingAgent } from '../../base/pki/verify-peer.ts';
 import { CredentialFiles } from '../../client/credentials.ts';
 import { Http1Transport } from '../../client/http1-transport.ts';
 import { TlsTransport } from '../../client/http2-transport.ts';

@@ -5,7 +5,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
 import { openTunnel } from '../../base/http/proxy-tunnel.ts';
-import { connectVerified } from '../../pki/verify-peer.ts';
+import { connectVerified } from '../../base/pki/verify-peer.ts';
 import { Failure } from '../failure.ts';
 
 const handshakeMsMax = 30_000;

@@ -6,7 +6,7 @@ import { attempt, errorMessage } from '../../base/errors.ts';
 import { countStreamedBytes } from '../../base/memory/streamed-bytes.ts';
 import { untilAborted } from '../../base/signals.ts';
 import { connectionError } from '../../client/client-error.ts';
-import { verifyingAgent } from '../../pki/verify-peer.ts';
+import { verifyingAgent } from '../../base/pki/verify-peer.ts';
 import type { CredentialFiles } from '../../client/credentials.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';

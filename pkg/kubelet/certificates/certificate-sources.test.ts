@@ -11,7 +11,7 @@ import { keyOf } from '../../client/resource.ts';
 import { serviceAccounts } from '../../client/resources.ts';
 import { issuedStatus } from '../../client/testing/issue-pod-certificate.ts';
 import type { VolumeProjection } from '../../generated/types/core-v1.ts';
-import { createCa, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, type KeyPair } from '../../base/pki/certificates.ts';
 import { kubeletMetrics } from '../kubelet-metrics.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 

@@ -13,7 +13,7 @@ import {
 import { keyOf } from '../../client/resource.ts';
 import { serviceAccounts } from '../../client/resources.ts';
 import type { Pod, PodCertificateProjection } from '../../generated/types/core-v1.ts';
-import { createStubRequest } from '../../pki/signing-requests.ts';
+import { createStubRequest } from '../../base/pki/signing-requests.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { formatPod, podName, podNamespace, podUid } from '../contracts/labels.ts';

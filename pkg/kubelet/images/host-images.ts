@@ -11,7 +11,7 @@ import type { Logger } from '../../base/log.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
-/** The file that a local cluster's driver writes to each node (pkg/images/store/built-in-images.ts). */
+/** The file that a local cluster's driver writes to each node (pkg/cluster/images/store/built-in-images.ts). */
 interface Settings {
   readonly offline?: boolean;
   /** Image IDs by full name. */

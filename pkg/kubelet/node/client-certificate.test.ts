@@ -14,7 +14,7 @@ import { certificateSigningRequests } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds, settled } from '../../client/testing/virtual-time.ts';
-import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../base/pki/certificates.ts';
 import {
   certificateRotation,
   certifiedClientConfig,

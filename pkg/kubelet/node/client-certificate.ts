@@ -66,7 +66,7 @@ export async function requestCertificate(
   signal: AbortSignal,
 ): Promise<{ readonly certPem: string; readonly keyPem: string }> {
   // Loaded on demand, to save memory if the kubelet already has a certificate.
-  const { createSigningRequest } = await import('../../pki/signing-requests.ts');
+  const { createSigningRequest } = await import('../../base/pki/signing-requests.ts');
   const serving = request.signer === 'kubernetes.io/kubelet-serving';
   const { keyAlgorithm = 'ECDSA-P256' } = request;
   const encipherment = keyAlgorithm.startsWith('RSA-') ? (['key encipherment'] as const) : [];

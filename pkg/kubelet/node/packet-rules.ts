@@ -3,7 +3,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
-import { Rounds, type Iptables } from '../../iptables/iptables.ts';
+import { Rounds, type Iptables } from '../../base/iptables/iptables.ts';
 
 const checkMs = 60_000;
 

@@ -3,7 +3,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';

@@ -9,7 +9,7 @@ import type { KeyAlgorithm } from '../../base/x509/algorithms.ts';
 import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { servingRenewalErrors } from '../contracts/instruments.ts';
-import { hostMismatch } from '../../pki/server-checks.ts';
+import { hostMismatch } from '../../base/pki/server-checks.ts';
 import { certificateBackoff, requestCertificate, rotationTimeMs, storePair } from './client-certificate.ts';
 
 const stem = 'kubelet-server';

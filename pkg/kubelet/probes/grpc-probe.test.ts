@@ -2,7 +2,7 @@ import { createSecureServer, createServer, type Http2Server, type ServerHttp2Str
 import type { AddressInfo } from 'node:net';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../../base/pki/certificates.ts';
 import { grpcProbe } from './grpc-probe.ts';
 
 /** A minimal health service that returns SERVING for every known service except "sick". */

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { VirtualClock } from '../../base/clock.ts';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { HTTPGetAction } from '../../generated/types/core-v1.ts';
-import { createCa } from '../../pki/certificates.ts';
+import { createCa } from '../../base/pki/certificates.ts';
 import { runHook } from '../runtime/hooks.ts';
 import type { ProbeResult } from './http-probe.ts';
 import { runProbe } from './run-probe.ts';

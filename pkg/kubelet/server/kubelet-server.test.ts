@@ -6,7 +6,7 @@ import { type Clock, SystemClock, VirtualClock } from '../../base/clock.ts';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../base/pki/certificates.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
 import { settingsFrom } from '../settings/config.ts';

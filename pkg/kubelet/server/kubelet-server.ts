@@ -37,7 +37,7 @@ import { isWebSocket } from '../../base/http/web-socket.ts';
 import { refuseUpgrade } from '../../transport/streaming/handshake.ts';
 import { requestedPorts, requestedStreams, StreamQueryError } from '../../transport/streaming/stream-query.ts';
 import { passThrough } from './streaming-proxy.ts';
-import { noResumption } from '../../pki/verify-peer.ts';
+import { noResumption } from '../../base/pki/verify-peer.ts';
 
 type Runtime = Pick<ContainerRuntime, 'attach' | 'exec' | 'execSync' | 'portForward'>;
 

@@ -6,7 +6,7 @@ import { AccessReviews } from '../../client/access-reviews.ts';
 import { settingsFrom } from '../settings/config.ts';
 import { RequestAuth, requestedAction } from './request-auth.ts';
 
-jest.mock('../../pki/verify-peer.ts', () => ({ peerCertificate: () => undefined }));
+jest.mock('../../base/pki/verify-peer.ts', () => ({ peerCertificate: () => undefined }));
 
 // A token is the name of its user, and that name is the one permission that the user has.
 jest.spyOn(AccessReviews.prototype, 'userOf').mockImplementation(async (name) => {

@@ -5,7 +5,7 @@ import { AccessReviews, type AccessDecision, type RequestUser } from '../../clie
 import type { ApiClient } from '../../client/api-client.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import { requestUser } from './request-user.ts';
-import { clientCertificateError, peerCertificate } from '../../pki/verify-peer.ts';
+import { clientCertificateError, peerCertificate } from '../../base/pki/verify-peer.ts';
 
 /** The requested action as a verb on a subresource of this node. */
 export interface RequestedAction {

@@ -39,7 +39,7 @@ export async function selfSignedPair(
     if (!isOwn || isUsable) return found;
   }
   // Loaded on demand, to save memory.
-  const { createServingChain } = await import('../../pki/certificates.ts');
+  const { createServingChain } = await import('../../base/pki/certificates.ts');
   const nowMs = clock.nowMs();
   const seconds = Math.floor(nowMs / 1000);
   const names = { commonName: `${nodeName}@${seconds}`, dnsNames: [nodeName], ipAddresses: addresses };

@@ -15,7 +15,7 @@ export type FieldRule =
 const only = (instead: string, ...values: readonly JsonValue[]): FieldRule => ({ only: values, instead });
 const unneeded = (byDefault: JsonValue, why: string): FieldRule => ({ unneeded: byDefault, why });
 
-/** ML-DSA is missing, because pkg/pki does not generate such keys. */
+/** ML-DSA is missing, because pkg/base/pki does not generate such keys. */
 const keyAlgorithms = ['ECDSA-P256', 'ECDSA-P384', 'RSA-2048', 'RSA-3072', 'RSA-4096'];
 const keyAlgorithm = only(`use one of ${keyAlgorithms.join(', ')}`, ...keyAlgorithms);
 

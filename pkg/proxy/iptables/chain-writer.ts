@@ -1,4 +1,4 @@
-import { insertion, type Iptables, type IptablesTable, Rounds } from '../../iptables/iptables.ts';
+import { insertion, type Iptables, type IptablesTable, Rounds } from '../../base/iptables/iptables.ts';
 import { isServiceChain } from './chain-names.ts';
 import { rulesIn, type RuleSet } from './chains.ts';
 import { nothingApplied, ruleDelta, type Extras } from './delta.ts';

@@ -1,4 +1,4 @@
-import type { IptablesTable } from '../../iptables/iptables.ts';
+import type { IptablesTable } from '../../base/iptables/iptables.ts';
 import { isServiceChain } from './chain-names.ts';
 import type { Chains, RuleSet } from './chains.ts';
 

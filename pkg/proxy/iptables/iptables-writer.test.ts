@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../base/iptables/iptables.ts';
 import type { ServicePortModel } from '../service-model.ts';
 import { IptablesWriter } from './iptables-writer.ts';
 import { mostCommented } from './render.ts';

@@ -1,4 +1,4 @@
-import type { Iptables } from '../../iptables/iptables.ts';
+import type { Iptables } from '../../base/iptables/iptables.ts';
 import { RuleCache } from '../rule-cache.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { RuleWriter } from '../rule-writer.ts';

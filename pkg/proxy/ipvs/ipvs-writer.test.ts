@@ -1,4 +1,4 @@
-import { Iptables } from '../../iptables/iptables.ts';
+import { Iptables } from '../../base/iptables/iptables.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { ServicePortModel } from '../service-model.ts';
 import { MemoryKernel } from '../testing/memory-kernel.ts';

@@ -1,6 +1,6 @@
 import { parseCidr, type Cidr } from '../../api/addresses.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
-import type { Iptables, CommandRunner } from '../../iptables/iptables.ts';
+import type { Iptables, CommandRunner } from '../../base/iptables/iptables.ts';
 import { ChainWriter } from '../iptables/chain-writer.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { RuleWriter } from '../rule-writer.ts';

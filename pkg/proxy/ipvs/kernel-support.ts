@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import type { ProxySettings } from '../settings.ts';
 
 interface Trial {

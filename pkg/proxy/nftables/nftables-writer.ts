@@ -1,6 +1,6 @@
 import type { IpFamily } from '../../base/ip-address.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
-import { emptied, emptyTable, runNft, tableChanges, type NftTable } from '../../iptables/nft-table.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
+import { emptied, emptyTable, runNft, tableChanges, type NftTable } from '../../base/iptables/nft-table.ts';
 import { RuleCache } from '../rule-cache.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { RuleWriter } from '../rule-writer.ts';

@@ -1,5 +1,5 @@
 import type { IpFamily } from '../../base/ip-address.ts';
-import type { Hook, NftChain, NftCollection, NftTable } from '../../iptables/nft-table.ts';
+import type { Hook, NftChain, NftCollection, NftTable } from '../../base/iptables/nft-table.ts';
 
 /** The part of the table that belongs to one Service port. */
 export interface PortPart {

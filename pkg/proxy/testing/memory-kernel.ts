@@ -1,5 +1,5 @@
-import { MemoryTables } from '../../iptables/testing/memory-tables.ts';
-import type { CommandRunner } from '../../iptables/iptables.ts';
+import { MemoryTables } from '../../base/iptables/testing/memory-tables.ts';
+import type { CommandRunner } from '../../base/iptables/iptables.ts';
 import { ipvsDevice } from '../ipvs/ipvs-writer.ts';
 
 /** A simulated kernel: iptables and nftables rules, virtual servers, ipsets, and the addresses of kube-ipvs0. */

@@ -11,7 +11,7 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
-import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../base/iptables/iptables.ts';
 import { IptablesWriter } from '../iptables/iptables-writer.ts';
 import { proxyFeatures } from '../proxy-features.ts';
 import { Proxy } from '../proxy.ts';

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import type { MeasuredCluster } from '../startup/measured-cluster.ts';
 import type { Figures } from '../startup/report.ts';
 import { setResponse, writeNodeImage, writeNodeProject } from './node-app.ts';

@@ -6,7 +6,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { median } from '../../support/median.ts';
 import { MeasuredCluster } from '../startup/measured-cluster.ts';
 import { print, printFigures, type Figures } from '../startup/report.ts';

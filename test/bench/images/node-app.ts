@@ -1,9 +1,9 @@
 /** A Node.js application in two stages. A script stands in for `npm ci`, so that the benchmark needs no network. */
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { OciLayout } from '../../../pkg/images/oci/oci-layout.ts';
-import type { TarEntry } from '../../../pkg/images/oci/tar-stream.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { OciLayout } from '../../../pkg/cluster/images/oci/oci-layout.ts';
+import type { TarEntry } from '../../../pkg/cluster/images/oci/tar-stream.ts';
 import { storeLayer } from './sample-app.ts';
 
 const baseName = 'docker.io/library/node:bench';

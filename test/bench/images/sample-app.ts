@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { dockerArchive, ociArchive } from '../../../pkg/images/oci/image-archives.ts';
-import { writeBlob } from '../../../pkg/images/oci/blob-writer.ts';
-import { layoutImages } from '../../../pkg/images/oci/layout-index.ts';
-import { layerType, OciLayout, type StoredLayer } from '../../../pkg/images/oci/oci-layout.ts';
-import { tarStream, type TarEntry } from '../../../pkg/images/oci/tar-stream.ts';
+import { dockerArchive, ociArchive } from '../../../pkg/cluster/images/oci/image-archives.ts';
+import { writeBlob } from '../../../pkg/cluster/images/oci/blob-writer.ts';
+import { layoutImages } from '../../../pkg/cluster/images/oci/layout-index.ts';
+import { layerType, OciLayout, type StoredLayer } from '../../../pkg/cluster/images/oci/oci-layout.ts';
+import { tarStream, type TarEntry } from '../../../pkg/cluster/images/oci/tar-stream.ts';
 
 type Entries = Iterable<readonly [name: string, entry: TarEntry]>;
 

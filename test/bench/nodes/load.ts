@@ -6,7 +6,7 @@ import type { ApiClient, ClientDependencies } from '../../../pkg/client/api-clie
 import { readOrUndefined } from '../../../pkg/client/client-error.ts';
 import { Reflector } from '../../../pkg/client/reflector.ts';
 import { deployments, nodes, pods } from '../../../pkg/client/resources.ts';
-import { FakeKubelet } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
+import { FakeKubelet } from '../../../pkg/libraries/embedded/fake-nodes/fake-kubelet.ts';
 import { many } from '../api-rig.ts';
 import { PodTimes } from './pod-times.ts';
 import type { ScaleCluster } from './scale-cluster.ts';

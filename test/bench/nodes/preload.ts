@@ -6,7 +6,7 @@ import type { JsonObject } from '../../../pkg/base/json.ts';
 import { randomName } from '../../../pkg/base/random.ts';
 import type { ApiClient, ClientDependencies } from '../../../pkg/client/api-client.ts';
 import { deployments, nodes, pods, replicaSets } from '../../../pkg/client/resources.ts';
-import { fakeNodeAddress, fakePodAddress } from '../../../pkg/embedded/fake-nodes/fake-node.ts';
+import { fakeNodeAddress, fakePodAddress } from '../../../pkg/libraries/embedded/fake-nodes/fake-node.ts';
 import { EtcdClient } from '../../../pkg/etcd/client/etcd-client.ts';
 import type { TxnOperation } from '../../../pkg/etcd/client/requests.ts';
 import type { Deployment, ReplicaSet } from '../../../pkg/generated/types/apps-v1.ts';

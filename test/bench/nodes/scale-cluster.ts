@@ -7,7 +7,7 @@ import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient, ClientDependencies } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig, type ClientConfig } from '../../../pkg/client/kubeconfig.ts';
-import { createCertificate, type KeyPair } from '../../../pkg/pki/certificates.ts';
+import { createCertificate, type KeyPair } from '../../../pkg/base/pki/certificates.ts';
 import { ControlPlane, type ControlPlaneOptions } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';

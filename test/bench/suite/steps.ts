@@ -1,6 +1,6 @@
 /** The steps that end-to-end suites spend their time on. Each runs upstream's kubectl, and waits for its result. */
 import path from 'node:path';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 
 /** Steps by their names. Each depends on the earlier ones. */
 export type Steps = Readonly<Record<string, () => Promise<unknown>>>;

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
-import type * as library from '../../../pkg/cluster/library.ts';
+import type * as library from '../../../pkg/libraries/start-cluster/library.ts';
 import { provideShopInputs, shopPaths } from '../../e2e/shop/shop-inputs.ts';
 import { applyManifests, connectToKubeconfig } from '../../robustness/rollback/tested-cluster.ts';
 import { median } from '../../support/median.ts';

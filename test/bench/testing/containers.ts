@@ -1,5 +1,5 @@
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/libraries/testcontainers/library.ts';
 import { connectToKubeconfig } from '../../robustness/rollback/tested-cluster.ts';
 import { prepareForTests, timeCleanUp } from './rollbacks.ts';
 

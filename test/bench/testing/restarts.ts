@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { claimDirectoriesRoot } from '../../../pkg/api/claim-directories.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { provideShopInputs, shopPaths } from '../../e2e/shop/shop-inputs.ts';
 import { applyManifests } from '../../robustness/rollback/tested-cluster.ts';
 import { MeasuredCluster } from '../startup/measured-cluster.ts';

@@ -2,8 +2,8 @@
 import path from 'node:path';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { namespaces } from '../../../pkg/client/resources.ts';
-import { sandboxOf } from '../../../pkg/cluster-model/state/layout.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { sandboxOf } from '../../../pkg/cluster/model/state/layout.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { definitionManifest, shopManifests } from '../../robustness/rollback/shop.ts';
 import { applyManifests, waitForDeployment, waitUntilTrue } from '../../robustness/rollback/tested-cluster.ts';
 import { median } from '../../support/median.ts';

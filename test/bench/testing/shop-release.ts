@@ -2,7 +2,7 @@
 import { copyFile } from 'node:fs/promises';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { persistentVolumeClaims, pods } from '../../../pkg/client/resources.ts';
-import { checkResult, mustRun } from '../../../pkg/host/run-command.ts';
+import { checkResult, mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { shopPaths } from '../../e2e/shop/shop-inputs.ts';
 import { applyManifests, waitForDeployment, waitUntilTrue } from '../../robustness/rollback/tested-cluster.ts';
 import { UpstreamCluster } from '../startup/upstream/upstream-cluster.ts';

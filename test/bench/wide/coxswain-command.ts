@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import type { SideRequest } from './contracts.ts';
 import { run, type Command } from './programs.ts';
 

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from '../../support/checkout.ts';
 import { print } from '../startup/report.ts';
 import { fetchPrograms } from '../startup/upstream/programs.ts';

@@ -4,7 +4,7 @@ import { open } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { checkResult, runCommand } from '../../../pkg/host/run-command.ts';
+import { checkResult, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from '../../support/checkout.ts';
 
 export type Command = readonly string[];

@@ -6,7 +6,7 @@ import { SystemRandom } from '../../../pkg/base/random.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
-import { createServingChain } from '../../../pkg/pki/certificates.ts';
+import { createServingChain } from '../../../pkg/base/pki/certificates.ts';
 import type { CoxswainCommand } from './coxswain-command.ts';
 import { loadProgram, run, untilSuccess, upstreamKubectl, type Command } from './programs.ts';
 import type { Recorder, Work } from './recorder.ts';

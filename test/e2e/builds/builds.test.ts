@@ -1,10 +1,10 @@
 // `coxswain image build`, for each kind of user. test/e2e/registries has the tests with other registries.
 import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { BuildCache, cacheParts } from '../../../pkg/builder/build-cache.ts';
-import type { CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
-import { allPids, readValue } from '../../../pkg/host/proc.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache.ts';
+import type { CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
+import { allPids, readValue } from '../../../pkg/cluster/host/proc.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { withoutStepPrefixes } from '../../support/buildkit.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { Developer } from './developer.ts';

@@ -1,5 +1,5 @@
 // A cached build equals an uncached one, as a pod on a worker sees them. SEED and EDITS select the edits.
-import { checkResult, mustRun } from '../../../pkg/host/run-command.ts';
+import { checkResult, mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { Developer } from './developer.ts';
 import { describeImageScript, EditedProject } from './edited-project.ts';
 

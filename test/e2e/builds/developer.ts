@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
-import type { CommandOptions, CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
-import { buildEntries } from '../../../pkg/host/rootfs.ts';
-import { checkResult, mustRun, runCommand } from '../../../pkg/host/run-command.ts';
-import { userCacheFiles } from '../../../pkg/cluster-model/state/layout.ts';
+import type { CommandOptions, CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
+import { buildEntries } from '../../../pkg/cluster/host/rootfs.ts';
+import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { userCacheFiles } from '../../../pkg/cluster/model/state/layout.ts';
 import { fetchBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { eventually, repository } from '../cluster/cluster.ts';
 

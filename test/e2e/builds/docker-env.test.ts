@@ -4,8 +4,8 @@ import { copyFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { findExecutable } from '../../../pkg/host/find-executable.ts';
-import { checkResult, mustRun } from '../../../pkg/host/run-command.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
+import { checkResult, mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { Developer } from './developer.ts';
 

@@ -1,5 +1,5 @@
 /** Usage: host-registry.ts DIRECTORY PORT. Serves a registry on the loopback interface until its input ends. */
-import { LocalRegistry } from '../../../pkg/images/registry/local-registry.ts';
+import { LocalRegistry } from '../../../pkg/cluster/images/registry/local-registry.ts';
 
 const [directory = '', port] = process.argv.slice(2);
 const stop = new AbortController();

@@ -6,7 +6,7 @@ import { Header } from 'tar';
 import { must } from '../../../pkg/base/assert.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { layerType } from '../../../pkg/images/oci/oci-layout.ts';
+import { layerType } from '../../../pkg/cluster/images/oci/oci-layout.ts';
 import {
   sampleBlob,
   sampleImage,
@@ -14,7 +14,7 @@ import {
   tarOf,
   type SampleImage,
   type SampleLayer,
-} from '../../../pkg/images/testing/sample-images.ts';
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
 import { busyboxLayers } from '../../support/registries/mock-registries.ts';
 import { DiskStore } from '../../robustness/faults/disk-store.ts';
 import { unpackedImages, userImages } from '../../robustness/faults/images.ts';

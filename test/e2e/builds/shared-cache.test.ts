@@ -1,5 +1,5 @@
 // The build cache of a user with several clusters, and what frees its space.
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { Developer } from './developer.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { driver, kubeconfig, kubectl, clusterNode, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 

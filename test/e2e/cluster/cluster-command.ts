@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { repository, stateDirectory } from './cluster.ts';
 
 /** Runs `coxswain`, and returns its output and exit code. */

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { apply, eventually, kubeconfig, kubectl, clusterNode, readyPods, repository, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';

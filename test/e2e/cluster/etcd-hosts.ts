@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import type { ClientConfig, ClientResult } from './etcd-client.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
 

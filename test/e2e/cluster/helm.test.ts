@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { kubeconfig, kubectl, repository, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
-import { sandboxPid, nodePids } from '../../../pkg/host/sandbox-process.ts';
+import { sandboxPid, nodePids } from '../../../pkg/cluster/host/sandbox-process.ts';
 import { eventually, repository, up as upCommand } from './cluster.ts';
-import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
+import { completeSpec } from '../../../pkg/cluster/model/settings/resolve.ts';
 
 // A separate cluster, which reuses the shared cluster's images.
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { createSelfSigned } from '../../../pkg/pki/certificates.ts';
+import { createSelfSigned } from '../../../pkg/base/pki/certificates.ts';
 import {
   apply,
   curl,

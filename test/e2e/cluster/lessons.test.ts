@@ -1,11 +1,11 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
-import { startLesson, type StartedLesson } from '../../../pkg/dashboard/lessons/start-lesson.ts';
-import { cleanUpLesson } from '../../../pkg/dashboard/lessons/clean-up-lesson.ts';
-import type { Kubectl } from '../../../pkg/dashboard/lessons/lesson-kubectl.ts';
-import { namespaceOf, type Lesson } from '../../../pkg/dashboard/lessons/lesson.ts';
-import { isSolved } from '../../../pkg/dashboard/lessons/testing/is-solved.ts';
-import { nodeLessons } from '../../../pkg/dashboard/lessons/topics/nodes.ts';
+import { startLesson, type StartedLesson } from '../../../pkg/tools/dashboard/lessons/start-lesson.ts';
+import { cleanUpLesson } from '../../../pkg/tools/dashboard/lessons/clean-up-lesson.ts';
+import type { Kubectl } from '../../../pkg/tools/dashboard/lessons/lesson-kubectl.ts';
+import { namespaceOf, type Lesson } from '../../../pkg/tools/dashboard/lessons/lesson.ts';
+import { isSolved } from '../../../pkg/tools/dashboard/lessons/testing/is-solved.ts';
+import { nodeLessons } from '../../../pkg/tools/dashboard/lessons/topics/nodes.ts';
 import { eventually, kubectl, readyNode, readyPods, repository, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { ForwardedPort } from '../../../pkg/cluster-model/contracts/node.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import type { ForwardedPort } from '../../../pkg/cluster/model/contracts/node.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import {
   apply,
   clusterNode,

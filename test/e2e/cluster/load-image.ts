@@ -1,7 +1,7 @@
 import path from 'node:path';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { Layer } from '../../../pkg/images/oci/layer.ts';
-import { OciLayout } from '../../../pkg/images/oci/oci-layout.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { Layer } from '../../../pkg/cluster/images/oci/layer.ts';
+import { OciLayout } from '../../../pkg/cluster/images/oci/oci-layout.ts';
 import { repository, stateDirectory } from './cluster.ts';
 
 /** Writes an OCI layout below `folder` with a runnable image whose file /text contains `text`. */

@@ -1,4 +1,4 @@
-import { checkResult } from '../../../pkg/host/run-command.ts';
+import { checkResult } from '../../../pkg/cluster/host/run-command.ts';
 import { tryKubectl } from './cluster.ts';
 import { testMemoryLimits } from './memory-limits.ts';
 import { useCluster } from './use-cluster.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { startCluster } from '../../../pkg/cluster/library/start-cluster.ts';
+import { startCluster } from '../../../pkg/libraries/start-cluster/start-cluster.ts';
 import { driver, eventually, stateDirectory, up } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
 import { useCluster } from './use-cluster.ts';

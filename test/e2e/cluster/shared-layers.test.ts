@@ -5,8 +5,8 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { checkResult, mustRun } from '../../../pkg/host/run-command.ts';
-import { layerType } from '../../../pkg/images/oci/oci-layout.ts';
+import { checkResult, mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { layerType } from '../../../pkg/cluster/images/oci/oci-layout.ts';
 import {
   sampleBlob,
   sampleImage,
@@ -14,7 +14,7 @@ import {
   sampleLayoutFiles,
   tarOf,
   type SampleImage,
-} from '../../../pkg/images/testing/sample-images.ts';
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
 import { busyboxLayers } from '../../support/registries/mock-registries.ts';
 import {
   clusterNode,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { spawn } from 'node:child_process';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import {
   apply,
   curl,

@@ -2,12 +2,12 @@
 import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { BuildCache, cacheParts } from '../../../pkg/builder/build-cache.ts';
-import { dockerClients } from '../../../pkg/builder/install-buildkit.ts';
-import type { CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
+import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache.ts';
+import { dockerClients } from '../../../pkg/cluster/builder/install-buildkit.ts';
+import type { CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
 import { clusterDirectory, containerName } from '../../../pkg/cluster/drivers/docker/container-config.ts';
-import { checkResult, mustRun, runCommand } from '../../../pkg/host/run-command.ts';
-import { forwarderFiles } from '../../../pkg/cluster-model/state/layout.ts';
+import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { forwarderFiles } from '../../../pkg/cluster/model/state/layout.ts';
 import { fetchBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { nodeImage } from './node-image.ts';
 

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/client-node';
 import { Network, type StartedNetwork } from 'testcontainers';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/libraries/testcontainers/library.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { toolContainer } from './node-image.ts';

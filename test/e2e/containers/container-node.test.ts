@@ -6,7 +6,7 @@ import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { getContainerRuntimeClient } from 'testcontainers';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/libraries/testcontainers/library.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';
 

@@ -7,10 +7,15 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import type { CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
-import { mustRun, runCommand } from '../../../pkg/host/run-command.ts';
-import { blobFile } from '../../../pkg/images/oci/oci.ts';
-import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../pkg/images/testing/sample-images.ts';
+import type { CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
+import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { blobFile } from '../../../pkg/cluster/images/oci/oci.ts';
+import {
+  sampleImage,
+  sampleLayer,
+  sampleLayoutFiles,
+  tarOf,
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
 import { makeLocalImage } from './local-image.ts';
 import { startMockHub, type MockHub } from './mock-hub.ts';
 import { until } from './until.ts';

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { CoxswainContainer } from '../../../pkg/libraries/testcontainers/library.ts';
 import { cli } from '../../support/checkout.ts';
 
 jest.setTimeout(900_000);

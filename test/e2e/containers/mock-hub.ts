@@ -4,8 +4,8 @@ import { createServer as createProxy } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
-import { imageName, layoutImages } from '../../../pkg/images/oci/layout-index.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { imageName, layoutImages } from '../../../pkg/cluster/images/oci/layout-index.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 
 export interface MockHub {
   /** The environment of a host that reaches this Docker Hub through a proxy, with a private CA and a login. */

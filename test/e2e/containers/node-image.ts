@@ -1,9 +1,9 @@
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { GenericContainer, getContainerRuntimeClient, Wait } from 'testcontainers';
-import { Progress } from '../../../pkg/cluster-model/contracts/progress.ts';
+import { Progress } from '../../../pkg/cluster/model/contracts/progress.ts';
 import { ensureNodeImage } from '../../../pkg/cluster/drivers/docker/node-image.ts';
-import { ownInstallation } from '../../../pkg/host/package-directory.ts';
+import { ownInstallation } from '../../../pkg/cluster/host/package-directory.ts';
 
 /** Returns the name of this checkout's node image, which is built if the engine lacks it. */
 export async function nodeImage(): Promise<string> {

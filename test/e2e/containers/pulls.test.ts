@@ -1,5 +1,5 @@
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { CoxswainContainer } from '../../../pkg/libraries/testcontainers/library.ts';
 import { startMockHub } from './mock-hub.ts';
 
 jest.setTimeout(600_000);

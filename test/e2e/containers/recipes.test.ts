@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { findExecutable } from '../../../pkg/host/find-executable.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { jvmLogFlags } from '../../integration/clients/java.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { nodeImage } from './node-image.ts';

@@ -3,9 +3,9 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { findExecutable } from '../../../pkg/host/find-executable.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { CriClient } from '../../../pkg/cri/client/cri-client.ts';
-import { containerdConfig } from '../../../pkg/cluster-model/config/containerd-config.ts';
+import { containerdConfig } from '../../../pkg/cluster/model/config/containerd-config.ts';
 
 export const work = process.env['CRI_WORK'] ?? '';
 const repository = path.resolve(import.meta.dirname, '../../..');

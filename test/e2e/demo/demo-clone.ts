@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { checkResult, mustRun, runCommand } from '../../../pkg/host/run-command.ts';
+import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { cli, repository } from '../../support/checkout.ts';
 
 interface DemoClone {

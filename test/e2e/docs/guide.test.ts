@@ -78,7 +78,7 @@ test(
 test(
   'the lesson guide works',
   async () => {
-    expect(await follow('pkg/dashboard/lessons/README.md')).toMatch(/Tests: +\d+ skipped, 5 passed/);
+    expect(await follow('pkg/tools/dashboard/lessons/README.md')).toMatch(/Tests: +\d+ skipped, 5 passed/);
   },
   timeoutMs,
 );

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePort } from '../../../pkg/host/free-port.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
-import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/images/testing/sample-images.ts';
+import { freePort } from '../../../pkg/cluster/host/free-port.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/images/testing/sample-images.ts';
 import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
 
 jest.setTimeout(900_000);

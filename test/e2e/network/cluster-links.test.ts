@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import path from 'node:path';
 import { listen } from '../../../pkg/base/http/listen.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { cli, repository } from '../../support/checkout.ts';
 

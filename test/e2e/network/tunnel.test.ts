@@ -1,9 +1,9 @@
 /** The cluster and its host are in a network namespace of their own, so the real host gets no link or route. */
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { packageDirectory } from '../../../pkg/host/package-directory.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
-import { isRoot } from '../../../pkg/host/user-namespace.ts';
+import { packageDirectory } from '../../../pkg/cluster/host/package-directory.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { isRoot } from '../../../pkg/cluster/host/user-namespace.ts';
 
 const script = String.raw`
 coxswain() { node "$START" "$@"; }

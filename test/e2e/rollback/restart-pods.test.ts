@@ -6,7 +6,7 @@ import path from 'node:path';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { pods } from '../../../pkg/client/resources.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { connectToKubeconfig } from '../../robustness/rollback/tested-cluster.ts';
 import { cli } from '../../support/checkout.ts';
 

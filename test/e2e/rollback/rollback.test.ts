@@ -5,7 +5,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import { configMaps, namespaces } from '../../../pkg/client/resources.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { deletion, inWebPod } from '../../robustness/rollback/disturbances.ts';
 import { IsolationCheck, type OtherSoftware } from '../../robustness/rollback/isolation.ts';
 import { shopManifests } from '../../robustness/rollback/shop.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import { rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { cli, repository } from '../../support/checkout.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { provideShopInputs } from '../shop/shop-inputs.ts';

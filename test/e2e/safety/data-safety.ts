@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { poll } from '../../../pkg/host/poll.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { poll } from '../../../pkg/cluster/host/poll.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { TestCluster } from '../../support/test-cluster.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
 

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline/promises';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { inParallel } from '../../../pkg/host/in-parallel.ts';
+import { inParallel } from '../../../pkg/cluster/host/in-parallel.ts';
 import { repository } from '../../support/checkout.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { CommandDriver } from './cluster/command-driver.ts';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from '../../support/checkout.ts';
 
 /** These paths are relative to the checkout. */

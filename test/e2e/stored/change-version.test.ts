@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 import type { NodeList, PodList } from '../../../pkg/generated/types/core-v1.ts';
-import { mustRun, runCommand } from '../../../pkg/host/run-command.ts';
+import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { readManifest } from '../../../pkg/cluster/saved/open-cluster.ts';
 
 /** Clusters that release 29933703 saved are upgraded and downgraded with their pods running. */

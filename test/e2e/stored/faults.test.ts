@@ -5,7 +5,7 @@ import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
-import { inParallel } from '../../../pkg/host/in-parallel.ts';
+import { inParallel } from '../../../pkg/cluster/host/in-parallel.ts';
 import { commands } from '../../robustness/faults/commands.ts';
 import {
   clusterCache,

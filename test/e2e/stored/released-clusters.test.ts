@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
-import { createCertificate, type KeyPair } from '../../../pkg/pki/certificates.ts';
-import type { Cluster } from '../../../pkg/cluster-model/contracts/node.ts';
-import { Progress } from '../../../pkg/cluster-model/contracts/progress.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { startCluster } from '../../../pkg/cluster/library/start-cluster.ts';
+import { createCertificate, type KeyPair } from '../../../pkg/base/pki/certificates.ts';
+import type { Cluster } from '../../../pkg/cluster/model/contracts/node.ts';
+import { Progress } from '../../../pkg/cluster/model/contracts/progress.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { startCluster } from '../../../pkg/libraries/start-cluster/start-cluster.ts';
 import { openCluster } from '../../../pkg/cluster/saved/open-cluster.ts';
 
 /** Clusters that release 29933703 saved start with all their data, even a year later. */

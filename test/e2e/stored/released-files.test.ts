@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from '../../repository/docs/code-blocks.ts';
 
 jest.setTimeout(600_000);

@@ -2,7 +2,12 @@
 import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describeWith, namespacesDriver } from '../../../pkg/base/testing/host-features.ts';
-import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../pkg/images/testing/sample-images.ts';
+import {
+  sampleImage,
+  sampleLayer,
+  sampleLayoutFiles,
+  tarOf,
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
 import { repository } from '../../support/checkout.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { busyboxLayers } from '../../support/registries/mock-registries.ts';

@@ -6,7 +6,7 @@ import { defaultGitVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { issuedStatus } from '../../../pkg/client/testing/issue-pod-certificate.ts';
 import type { PodCertificateRequest } from '../../../pkg/generated/types/certificates-v1.ts';
-import { createCa, type KeyPair } from '../../../pkg/pki/certificates.ts';
+import { createCa, type KeyPair } from '../../../pkg/base/pki/certificates.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { TestCluster } from '../../support/test-cluster.ts';
 

@@ -37,7 +37,7 @@ import {
 } from '../../../pkg/client/testing/idempotence/steps.ts';
 import { uncoveredWrites } from '../../../pkg/client/testing/idempotence/uncovered-writes.ts';
 import { kindRow } from '../../../pkg/client/testing/kind-row.ts';
-import { Iptables } from '../../../pkg/iptables/iptables.ts';
+import { Iptables } from '../../../pkg/base/iptables/iptables.ts';
 import type { CloudController } from '../../../pkg/addons/cloud/controllers.ts';
 import { localControllers } from '../../../pkg/addons/cloud/controllers.ts';
 import { AddressAnnouncer, addressesAnnotation } from '../../../pkg/addons/cloud/local/address-announcer.ts';

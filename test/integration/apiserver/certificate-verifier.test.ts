@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { CertificateVerifier } from '../../../pkg/apiserver/authentication/certificate-verifier.ts';
 
 const dayMs = 86_400_000;

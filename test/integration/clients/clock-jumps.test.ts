@@ -8,7 +8,7 @@ import { silentLogger } from '../../../pkg/base/log.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
-import { FakeKubelet, numberedNodes } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
+import { FakeKubelet, numberedNodes } from '../../../pkg/libraries/embedded/fake-nodes/fake-kubelet.ts';
 import { run, startServer, type Server } from './server.ts';
 
 const architecture = process.arch === 'arm64' ? 'aarch64' : 'x86_64';

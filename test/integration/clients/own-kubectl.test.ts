@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { TlsTransport } from '../../../pkg/client/http2-transport.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
-import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 import { runKubectl } from '../../../pkg/kubectl/run.ts';
 import { normalizeOutput } from '../../upstream/replay/command-output.ts';
 import { Placeholders } from '../../upstream/replay/placeholders.ts';

@@ -28,7 +28,7 @@ export async function startServer(version: KubernetesVersion = defaultKubernetes
 }
 
 async function startContainer(directory: string, version: KubernetesVersion): Promise<Server> {
-  const { CoxswainContainer } = await import('../../../pkg/cluster/testcontainers/library.ts');
+  const { CoxswainContainer } = await import('../../../pkg/libraries/testcontainers/library.ts');
   const cluster = await new CoxswainContainer().withKubernetesVersion(version).start();
   const kubeconfig = path.join(directory, 'kubeconfig');
   writeFileSync(kubeconfig, cluster.kubeConfig);

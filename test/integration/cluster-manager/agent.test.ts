@@ -4,8 +4,8 @@ import path from 'node:path';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { KeyedMutex } from '../../../pkg/kubelet/contracts/keyed-mutex.ts';
 import { cannotRollBack, type NodeCalls } from '../../../pkg/cluster/checkpoint/contracts.ts';
-import { AgentClient } from '../../../pkg/cluster/checkpoint/agent/agent-client.ts';
-import { agentServer } from '../../../pkg/cluster/checkpoint/agent/agent-server.ts';
+import { AgentClient } from '../../../pkg/cluster/checkpoint/agent-client.ts';
+import { agentServer } from '../../../pkg/node/checkpoint/agent/agent-server.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'agent-'));
 const socket = path.join(directory, 'private/agent.sock');

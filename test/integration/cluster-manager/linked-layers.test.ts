@@ -3,10 +3,14 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fro
 import path from 'node:path';
 import { installed, namespacesDriver, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { toolboxFor } from '../../../pkg/host/toolbox.ts';
-import { linkLayerCommand } from '../../../pkg/images/shared-layers/layer-commands.ts';
-import { removeUnusedLayers, sharedLayerId, snapshotsInRoot } from '../../../pkg/images/shared-layers/layer-store.ts';
-import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
+import { toolboxFor } from '../../../pkg/cluster/host/toolbox.ts';
+import { linkLayerCommand } from '../../../pkg/cluster/images/shared-layers/layer-commands.ts';
+import {
+  removeUnusedLayers,
+  sharedLayerId,
+  snapshotsInRoot,
+} from '../../../pkg/cluster/images/shared-layers/layer-store.ts';
+import { linkTestRootfs } from '../../../pkg/cluster/rootfs/rootfs.fixture.ts';
 import { convertLinkedLayers } from '../../../pkg/cluster/migrations/0006-linked-layers.ts';
 import { migrationContext } from '../../../pkg/cluster/testing/migration-context.ts';
 

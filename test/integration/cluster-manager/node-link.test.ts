@@ -3,12 +3,12 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { rangesOf } from '../../../pkg/cluster-model/config/address-ranges.ts';
+import { rangesOf } from '../../../pkg/cluster/model/config/address-ranges.ts';
 import { bootSandbox } from '../../../pkg/cluster/drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import { enter, NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
-import { sandboxPid, sandboxPathsOf } from '../../../pkg/host/sandbox-process.ts';
-import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
+import { sandboxPid, sandboxPathsOf } from '../../../pkg/cluster/host/sandbox-process.ts';
+import { completeSpec } from '../../../pkg/cluster/model/settings/resolve.ts';
 import { installScripts } from '../../../pkg/cluster/drivers/namespaces/node-programs.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');

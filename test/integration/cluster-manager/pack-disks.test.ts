@@ -4,14 +4,14 @@ import { closeSync, mkdirSync, openSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { rangesOf } from '../../../pkg/cluster-model/config/address-ranges.ts';
+import { rangesOf } from '../../../pkg/cluster/model/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../../pkg/cluster/drivers/namespaces/boot.ts';
-import { addToSandboxCgroup, freezerOf } from '../../../pkg/host/cgroups.ts';
+import { addToSandboxCgroup, freezerOf } from '../../../pkg/cluster/host/cgroups.ts';
 import { packDisks } from '../../../pkg/cluster/saved/pack-disks.ts';
 import { whilePaused } from '../../../pkg/cluster/saved/pause-sandbox.ts';
 import { installScripts } from '../../../pkg/cluster/drivers/namespaces/node-programs.ts';
-import { poll } from '../../../pkg/host/poll.ts';
-import { sandboxCgroup, sandboxPathsOf } from '../../../pkg/host/sandbox-process.ts';
+import { poll } from '../../../pkg/cluster/host/poll.ts';
+import { sandboxCgroup, sandboxPathsOf } from '../../../pkg/cluster/host/sandbox-process.ts';
 
 const repository = path.resolve(__dirname, '../../..');
 

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { installed, namespacesDriver, testWith, userNamespaces } from '../../../pkg/base/testing/host-features.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { isRoot } from '../../../pkg/host/user-namespace.ts';
-import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { isRoot } from '../../../pkg/cluster/host/user-namespace.ts';
+import { linkTestRootfs } from '../../../pkg/cluster/rootfs/rootfs.fixture.ts';
 
 const test = testWith(namespacesDriver, userNamespaces, installed('xz'), installed('setpriv'));
 

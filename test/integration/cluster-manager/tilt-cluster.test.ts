@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { stateFiles } from '../../../pkg/cluster-model/state/layout.ts';
+import { stateFiles } from '../../../pkg/cluster/model/state/layout.ts';
 import { TiltCluster } from '../../../pkg/cluster/contexts/tilt-cluster.ts';
 
 const kubeconfig = (context: string): string => `current-context: ${context}

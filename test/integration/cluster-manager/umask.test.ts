@@ -2,11 +2,11 @@ import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { packageDirectory } from '../../../pkg/host/package-directory.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { sandboxPathsOf } from '../../../pkg/host/sandbox-process.ts';
-import { Toolbox } from '../../../pkg/host/toolbox.ts';
-import { pathOnDisk } from '../../../pkg/cluster-model/state/node-disk.ts';
+import { packageDirectory } from '../../../pkg/cluster/host/package-directory.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { sandboxPathsOf } from '../../../pkg/cluster/host/sandbox-process.ts';
+import { Toolbox } from '../../../pkg/cluster/host/toolbox.ts';
+import { pathOnDisk } from '../../../pkg/cluster/model/state/node-disk.ts';
 import { installScripts } from '../../../pkg/cluster/drivers/namespaces/node-programs.ts';
 import { containerd, prepareBoot } from '../../../pkg/cluster/drivers/namespaces/services.ts';
 

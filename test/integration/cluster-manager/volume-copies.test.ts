@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, statSync } from 'node:
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree } from '../../../pkg/base/files/file-tree.ts';
-import * as mountTable from '../../../pkg/host/mount-points.ts';
-import { VolumeCopies } from '../../../pkg/cluster/checkpoint/node/volume-copies.ts';
+import * as mountTable from '../../../pkg/cluster/host/mount-points.ts';
+import { VolumeCopies } from '../../../pkg/node/checkpoint/pods/volume-copies.ts';
 
-jest.mock('../../../pkg/host/mount-points.ts', () => ({ mountPoints: jest.fn() }));
+jest.mock('../../../pkg/cluster/host/mount-points.ts', () => ({ mountPoints: jest.fn() }));
 
 let directory: string;
 let volume: string;

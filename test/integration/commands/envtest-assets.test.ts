@@ -7,7 +7,7 @@ import path from 'node:path';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { createCa, createCertificate, type KeyPair } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../../pkg/base/pki/certificates.ts';
 import { coxswain } from '../../support/control-plane/test-process.ts';
 
 const directory = temporaryDirectory('envtest-');

@@ -3,7 +3,7 @@ import { silentLogger } from '../../../pkg/base/log.ts';
 import { ApiClient } from '../../../pkg/client/api-client.ts';
 import { readOrUndefined } from '../../../pkg/client/client-error.ts';
 import { customResourceDefinitions, ingressClasses } from '../../../pkg/client/resources.ts';
-import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 import { yieldDefaultClass } from '../../../pkg/addons/ingress/cluster/default-class.ts';
 import {
   channelAnnotation,

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { sleep, SystemClock } from '../../../pkg/base/clock.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 import { splitConnectionFlags } from '../../../pkg/kubectl/connection-flags.ts';
 import { runKubectl } from '../../../pkg/kubectl/run.ts';
 import type { MessageSocket, ExtendedTerminal } from '../../../pkg/kubectl/terminal.ts';

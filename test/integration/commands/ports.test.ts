@@ -5,7 +5,7 @@ import path from 'node:path';
 import { KubeConfig, CoreV1Api, RbacAuthorizationV1Api } from '@kubernetes/client-node';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { startControlPlane, type ControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
 
 /**

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { SmallCluster } from '../../../pkg/what-if/testing/small-cluster.ts';
+import { SmallCluster } from '../../../pkg/tools/what-if/testing/small-cluster.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { coxswain } from '../../support/control-plane/test-process.ts';
 

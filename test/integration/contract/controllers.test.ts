@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { signRequest } from '../../../pkg/pki/certificates.ts';
-import { createSigningRequest } from '../../../pkg/pki/signing-requests.ts';
+import { signRequest } from '../../../pkg/base/pki/certificates.ts';
+import { createSigningRequest } from '../../../pkg/base/pki/signing-requests.ts';
 import { readJson } from '../../../pkg/api/decode/json-text.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { keepText, textOf } from '../../../pkg/base/json-text.ts';

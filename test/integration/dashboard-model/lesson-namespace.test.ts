@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { startLesson, isSetupObserved, resumeLesson } from '../../../pkg/dashboard/lessons/start-lesson.ts';
-import { findUserChanges, cleanUpLesson } from '../../../pkg/dashboard/lessons/clean-up-lesson.ts';
-import type { Kubectl } from '../../../pkg/dashboard/lessons/lesson-kubectl.ts';
-import type { Lesson } from '../../../pkg/dashboard/lessons/lesson.ts';
-import { ClusterState } from '../../../pkg/history/cluster-state.ts';
-import { modelOf } from '../../../pkg/diagnosis/model/model.ts';
-import { lessons, lessonsOn } from '../../../pkg/dashboard/lessons/lessons.ts';
-import { LessonCluster } from '../../../pkg/dashboard/lessons/testing/lesson-cluster.ts';
+import { startLesson, isSetupObserved, resumeLesson } from '../../../pkg/tools/dashboard/lessons/start-lesson.ts';
+import { findUserChanges, cleanUpLesson } from '../../../pkg/tools/dashboard/lessons/clean-up-lesson.ts';
+import type { Kubectl } from '../../../pkg/tools/dashboard/lessons/lesson-kubectl.ts';
+import type { Lesson } from '../../../pkg/tools/dashboard/lessons/lesson.ts';
+import { ClusterState } from '../../../pkg/tools/history/cluster-state.ts';
+import { modelOf } from '../../../pkg/tools/diagnosis/model/model.ts';
+import { lessons, lessonsOn } from '../../../pkg/tools/dashboard/lessons/lessons.ts';
+import { LessonCluster } from '../../../pkg/tools/dashboard/lessons/testing/lesson-cluster.ts';
 
 const lessonOf = (id: string): Lesson => lessons.find((lesson) => lesson.id === id) as Lesson;
 const lesson = lessonOf('wrong-selector');

@@ -11,7 +11,7 @@ import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { nodes } from '../../../pkg/client/resources.ts';
-import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 
 const controlPlaneRole = 'node-role.kubernetes.io/control-plane';
 

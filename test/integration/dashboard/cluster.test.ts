@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { KubeconfigBackend } from '../../../pkg/tools/dashboard/server/kubeconfig-backend.ts';
 import { browserErrorsOf, nextFrame, openBrowser, viewButtons } from './browser.ts';
 import { preparedProblems } from './prepared-problems.ts';
 import { serveDashboard, type Served } from './serve.ts';

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { idOf } from '../../../pkg/history/change.ts';
-import { ClusterState } from '../../../pkg/history/cluster-state.ts';
-import { watchedResources } from '../../../pkg/history/watched-resources.ts';
-import { modelOf } from '../../../pkg/diagnosis/model/model.ts';
-import { problemsOf, type Problem } from '../../../pkg/diagnosis/problems.ts';
+import { idOf } from '../../../pkg/tools/history/change.ts';
+import { ClusterState } from '../../../pkg/tools/history/cluster-state.ts';
+import { watchedResources } from '../../../pkg/tools/history/watched-resources.ts';
+import { modelOf } from '../../../pkg/tools/diagnosis/model/model.ts';
+import { problemsOf, type Problem } from '../../../pkg/tools/diagnosis/problems.ts';
 import { preparedProblems } from './prepared-problems.ts';
 import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
 import { until as poll } from '../../../pkg/base/testing/until.ts';

@@ -2,8 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { acceptWebSocket } from '../../../pkg/base/http/web-socket.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import type { ObjectId } from '../../../pkg/history/change.ts';
-import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import type { ObjectId } from '../../../pkg/tools/history/change.ts';
+import type { DashboardBackend } from '../../../pkg/tools/dashboard/server/dashboard-server.ts';
 import type { Recording } from '../diagnosis/recorded-server.ts';
 
 /** Serves fixed lists and idle watches, and optionally the time and logs of a recording. */

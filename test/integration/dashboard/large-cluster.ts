@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import type { ObjectId } from '../../../pkg/history/change.ts';
-import { History } from '../../../pkg/history/history.ts';
+import type { ObjectId } from '../../../pkg/tools/history/change.ts';
+import { History } from '../../../pkg/tools/history/history.ts';
 
 const [nodeCount, podsOfEach] = [50, 20];
 const startTime = Date.parse('2026-01-01T12:00:00Z');

@@ -1,4 +1,4 @@
-import type { Text } from '../../../pkg/diagnosis/model/language.ts';
+import type { Text } from '../../../pkg/tools/diagnosis/model/language.ts';
 
 export interface PreparedProblem {
   /** The manifest in `problems/`. */

@@ -4,15 +4,15 @@ import { gzipSync } from 'node:zlib';
 import { mergePatchBetween } from '../../../pkg/api/patch/merge-patch.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { idOf } from '../../../pkg/history/change.ts';
-import { watchedResources } from '../../../pkg/history/watched-resources.ts';
+import { idOf } from '../../../pkg/tools/history/change.ts';
+import { watchedResources } from '../../../pkg/tools/history/watched-resources.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
 /**
- * Writes pkg/dashboard/model/testdata/cluster.jsonl.gz, with one merge patch per change. Run `node
- * test/integration/dashboard/record-cluster.ts`, then `UPDATE=1 npx jest pkg/dashboard/model`.
+ * Writes pkg/tools/dashboard/model/testdata/cluster.jsonl.gz, with one merge patch per change. Run `node
+ * test/integration/dashboard/record-cluster.ts`, then `UPDATE=1 npx jest pkg/tools/dashboard/model`.
  */
-const file = path.resolve(import.meta.dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
+const file = path.resolve(import.meta.dirname, '../../../pkg/tools/dashboard/model/testdata/cluster.jsonl.gz');
 const problems = path.resolve(import.meta.dirname, 'problems');
 
 /**

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { applyMergePatch } from '../../../pkg/api/patch/merge-patch.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { History } from '../../../pkg/history/history.ts';
+import { History } from '../../../pkg/tools/history/history.ts';
 
 export interface RecordedChange {
   readonly revision: number;
@@ -15,7 +15,10 @@ export interface RecordedChange {
 }
 
 /** The file that `record-cluster.ts` writes. */
-const recordedCluster = path.resolve(import.meta.dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
+const recordedCluster = path.resolve(
+  import.meta.dirname,
+  '../../../pkg/tools/dashboard/model/testdata/cluster.jsonl.gz',
+);
 
 /** Returns a recorded history in which workloads are created, updated and fail in many ways. */
 export function recordedHistory(): History {

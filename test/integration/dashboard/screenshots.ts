@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { KubeconfigBackend } from '../../../pkg/tools/dashboard/server/kubeconfig-backend.ts';
 import { nextFrame, openBrowser, viewButtons } from './browser.ts';
 import { serveDashboard } from './serve.ts';
 import { startBrokenCluster } from './broken-cluster.ts';

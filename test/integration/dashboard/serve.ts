@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
-import { findDashboardBundle, StaticFiles } from '../../../pkg/dashboard/server/static-files.ts';
-import { dashboardUrl } from '../../../pkg/dashboard/server/dashboard-url.ts';
-import { DashboardServer, type DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import { findDashboardBundle, StaticFiles } from '../../../pkg/tools/dashboard/server/static-files.ts';
+import { dashboardUrl } from '../../../pkg/tools/dashboard/server/dashboard-url.ts';
+import { DashboardServer, type DashboardBackend } from '../../../pkg/tools/dashboard/server/dashboard-server.ts';
 
 const token = 'of-the-test';
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import type { DashboardBackend } from '../../../pkg/tools/dashboard/server/dashboard-server.ts';
 
 /** A backend that can go down. It then drops its watches, and answers as a proxy without an upstream does. */
 export class SwitchableBackend implements DashboardBackend {

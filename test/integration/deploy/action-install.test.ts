@@ -8,8 +8,8 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { must } from '../../../pkg/base/assert.ts';
-import { findExecutable } from '../../../pkg/host/find-executable.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { packFiles } from '../../../deploy/package/npm-archive.ts';
 
 const releasePath = '/example/coxswain/releases/download/v3.0.0/';

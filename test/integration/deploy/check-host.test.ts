@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { namespacesDriver, rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { sweepCgroups } from '../../../pkg/host/cgroups.ts';
+import { sweepCgroups } from '../../../pkg/cluster/host/cgroups.ts';
 
 const state = temporaryDirectory('check host-');
 const server = createServer();

@@ -113,9 +113,9 @@ test('TypeScript finds the entry points with the resolution of "module": "common
       console.log(resolvedModule?.resolvedFileName.split('dist/types/')[1]);
     }`;
   expect(node('--input-type=commonjs', '-e', script).trim().split('\n')).toEqual([
-    'pkg/cluster/library.d.ts',
-    'pkg/embedded/library.d.ts',
-    'pkg/cluster/testcontainers/library.d.ts',
+    'pkg/libraries/start-cluster.d.ts',
+    'pkg/libraries/embedded/library.d.ts',
+    'pkg/libraries/testcontainers/library.d.ts',
   ]);
 });
 

@@ -5,7 +5,7 @@ import { silentLogger } from '../../../pkg/base/log.ts';
 import { rootNamespaces, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { HostImages } from '../../../pkg/kubelet/images/host-images.ts';
-import { containerdConfig } from '../../../pkg/cluster-model/config/containerd-config.ts';
+import { containerdConfig } from '../../../pkg/cluster/model/config/containerd-config.ts';
 import { kubeadmPaths, pauseImage } from '../../../pkg/kubeadm/config/constants.ts';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, '../../../deploy/package/root', file), 'utf8');

@@ -5,7 +5,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { startScript } from '../../../pkg/cluster/drivers/namespaces/start-script.ts';
 import { rootNamespaces, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { shellQuote } from '../../../pkg/base/shell/quote.ts';
-import { serviceUnitText } from '../../../pkg/cluster-model/config/service-unit.ts';
+import { serviceUnitText } from '../../../pkg/cluster/model/config/service-unit.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
 

@@ -14,13 +14,13 @@ import {
 import path from 'node:path';
 import { installed, namespacesDriver, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { currentRootfs } from '../../../pkg/host/rootfs.ts';
-import { Layer } from '../../../pkg/images/oci/layer.ts';
-import { OciLayout } from '../../../pkg/images/oci/oci-layout.ts';
-import { blobFile } from '../../../pkg/images/oci/oci.ts';
-import { extractNodePackage, type PackedTrees } from '../../../pkg/rootfs/node-package.ts';
-import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
-import { cacheOf } from '../../../pkg/cluster-model/state/layout.ts';
+import { currentRootfs } from '../../../pkg/cluster/host/rootfs.ts';
+import { Layer } from '../../../pkg/cluster/images/oci/layer.ts';
+import { OciLayout } from '../../../pkg/cluster/images/oci/oci-layout.ts';
+import { blobFile } from '../../../pkg/cluster/images/oci/oci.ts';
+import { extractNodePackage, type PackedTrees } from '../../../pkg/cluster/rootfs/node-package.ts';
+import { linkTestRootfs } from '../../../pkg/cluster/rootfs/rootfs.fixture.ts';
+import { cacheOf } from '../../../pkg/cluster/model/state/layout.ts';
 import { writeArchives } from '../../../deploy/package/write-archives.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));

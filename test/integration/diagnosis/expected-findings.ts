@@ -1,4 +1,4 @@
-import type { Severity } from '../../../pkg/diagnosis/model/severity.ts';
+import type { Severity } from '../../../pkg/tools/diagnosis/model/severity.ts';
 
 /**
  * The severity of the only finding in each namespace of the public sets, and a pattern for its summary and explanation.

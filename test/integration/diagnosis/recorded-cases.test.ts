@@ -2,13 +2,13 @@
 import { cases } from './cases.ts';
 import { readRecording, RecordedServer, type Authorizer } from './recorded-server.ts';
 import { jsonTransportResponse, type Transport } from '../../../pkg/client/transport.ts';
-import { diagnoseCluster, NamespaceError } from '../../../pkg/diagnosis/client/diagnose-cluster.ts';
+import { diagnoseCluster, NamespaceError } from '../../../pkg/tools/diagnosis/client/diagnose-cluster.ts';
 import {
   diagnosisJson,
   formatDiagnosis,
   type Diagnosis,
   type Finding,
-} from '../../../pkg/diagnosis/client/findings.ts';
+} from '../../../pkg/tools/diagnosis/client/findings.ts';
 
 const recording = readRecording();
 const diagnose = (namespace?: string, allows?: Authorizer) =>

@@ -3,11 +3,11 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../pkg/client/transport.ts';
-import { partsOf } from '../../../pkg/history/change.ts';
-import { watchedResources } from '../../../pkg/history/watched-resources.ts';
+import { partsOf } from '../../../pkg/tools/history/change.ts';
+import { watchedResources } from '../../../pkg/tools/history/watched-resources.ts';
 
 export const recordingFile = (name: string): string =>
-  path.resolve(import.meta.dirname, `../../../pkg/diagnosis/testdata/${name}.json.gz`);
+  path.resolve(import.meta.dirname, `../../../pkg/tools/diagnosis/testdata/${name}.json.gz`);
 
 export interface Recording {
   readonly now: number;

@@ -1,9 +1,9 @@
 // Builds a cluster around one pod, `shop/app`, and diagnoses it in process. A scenario is a list of parts.
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { diagnoseCluster } from '../../../pkg/diagnosis/client/diagnose-cluster.ts';
-import type { Finding } from '../../../pkg/diagnosis/client/findings.ts';
-import { relatedResources } from '../../../pkg/diagnosis/model/related.ts';
-import { watchedResources } from '../../../pkg/history/watched-resources.ts';
+import { diagnoseCluster } from '../../../pkg/tools/diagnosis/client/diagnose-cluster.ts';
+import type { Finding } from '../../../pkg/tools/diagnosis/client/findings.ts';
+import { relatedResources } from '../../../pkg/tools/diagnosis/model/related.ts';
+import { watchedResources } from '../../../pkg/tools/history/watched-resources.ts';
 import type { Fields } from './manifests.ts';
 import { RecordedServer } from './recorded-server.ts';
 

@@ -23,8 +23,8 @@ import { runControllers } from '../../../pkg/controller/controller-manager.ts';
 import { defaultOptions } from '../../../pkg/controller/default-options.ts';
 import { controllers } from '../../../pkg/controller/registry.ts';
 import { buildScheduler } from '../../../pkg/scheduler/scheduler-parts.ts';
-import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { fakeNode } from '../../../pkg/embedded/fake-nodes/fake-node.ts';
+import { type ControlPlane, startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
+import { fakeNode } from '../../../pkg/libraries/embedded/fake-nodes/fake-node.ts';
 
 // Every component that derives a name, a label value or a key from the name of an object gets the longest valid name.
 // The components run against the real API server, each with its own permissions, and no request may be invalid.

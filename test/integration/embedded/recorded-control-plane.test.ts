@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { History } from '../../../pkg/history/history.ts';
-import { readRecording } from '../../../pkg/history/recording.ts';
-import { Steps } from '../../../pkg/history/steps.ts';
-import { decompressRecording } from '../../../pkg/recording/compression.ts';
+import { History } from '../../../pkg/tools/history/history.ts';
+import { readRecording } from '../../../pkg/tools/history/recording.ts';
+import { Steps } from '../../../pkg/tools/history/steps.ts';
+import { decompressRecording } from '../../../pkg/tools/recording/compression.ts';
 import {
   ClusterError,
   diagnose,
@@ -14,7 +14,7 @@ import {
   recordOnFailure,
   startControlPlane,
   type ControlPlane,
-} from '../../../pkg/embedded/library.ts';
+} from '../../../pkg/libraries/embedded/library.ts';
 
 let plane: ControlPlane;
 let api: CoreV1Api;

@@ -2,7 +2,7 @@ import { SystemClock } from '../../../pkg/base/clock.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { ApiClient } from '../../../pkg/client/api-client.ts';
-import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { startControlPlane, type ControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 
 const definitionPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.example.com';
 const schema = {

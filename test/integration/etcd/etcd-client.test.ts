@@ -2,7 +2,7 @@ import { Etcd3 } from 'etcd3';
 import { must } from '../../../pkg/base/assert.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { describeWith, hostFeature } from '../../../pkg/base/testing/host-features.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { EtcdClient } from '../../../pkg/etcd/client/etcd-client.ts';
 import { EtcdCluster, etcdAvailable } from '../../../pkg/etcd/client/etcd-cluster.fixture.ts';

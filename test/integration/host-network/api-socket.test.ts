@@ -6,7 +6,7 @@ import { listen } from '../../../pkg/base/http/listen.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { apiSocketServer, relayApiSocket } from '../../../pkg/host-network/forwarding/api-socket.ts';
+import { apiSocketServer, relayApiSocket } from '../../../pkg/cluster/network/forwarding/api-socket.ts';
 
 test('a socket with a long path replaces a stale file, and connects only the clients that send data', async () => {
   const root = temporaryDirectory('api-socket-');

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } 
 import path from 'node:path';
 import { hostFeature, namespacesDriver, rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
-import { freezeCgroup, sweepCgroups, thawCgroup } from '../../../pkg/host/cgroups.ts';
+import { linkTestRootfs } from '../../../pkg/cluster/rootfs/rootfs.fixture.ts';
+import { freezeCgroup, sweepCgroups, thawCgroup } from '../../../pkg/cluster/host/cgroups.ts';
 
 const repository = path.resolve(__dirname, '../../..');
 const controller = existsSync('/sys/fs/cgroup')

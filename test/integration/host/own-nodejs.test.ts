@@ -4,7 +4,7 @@ import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 
-const source = path.resolve(__dirname, '../../../pkg/host/own-nodejs.ts');
+const source = path.resolve(__dirname, '../../../pkg/cluster/host/own-nodejs.ts');
 
 test('scripts and commands get only those directories of LD_LIBRARY_PATH that Node.js uses', () => {
   const library = must(

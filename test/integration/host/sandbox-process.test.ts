@@ -4,12 +4,12 @@ import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { installed, namespacesDriver, rootUser, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { rangesOf } from '../../../pkg/cluster-model/config/address-ranges.ts';
+import { rangesOf } from '../../../pkg/cluster/model/config/address-ranges.ts';
 import { bootSandbox } from '../../../pkg/cluster/drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import { completeRecord, recordOfSandbox } from '../../../pkg/cluster/migrations/records.ts';
-import { sandboxPid, nodePids, uplinkPid } from '../../../pkg/host/sandbox-process.ts';
-import { completeSpec, plannedNodes } from '../../../pkg/cluster-model/settings/resolve.ts';
+import { sandboxPid, nodePids, uplinkPid } from '../../../pkg/cluster/host/sandbox-process.ts';
+import { completeSpec, plannedNodes } from '../../../pkg/cluster/model/settings/resolve.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 const scripts = path.join(deployDirectory, 'node');

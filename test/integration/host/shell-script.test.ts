@@ -1,10 +1,10 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { linkTree } from '../../../pkg/host/link-tree.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { scriptCommand } from '../../../pkg/host/shell-script.ts';
-import { syncTreesCommand } from '../../../pkg/host/sync-trees.ts';
+import { linkTree } from '../../../pkg/cluster/host/link-tree.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { scriptCommand } from '../../../pkg/cluster/host/shell-script.ts';
+import { syncTreesCommand } from '../../../pkg/cluster/host/sync-trees.ts';
 
 let root = '';
 const at = (name: string): string => path.join(root, name);

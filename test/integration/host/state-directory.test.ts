@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
-import { claimDirectories, isOwnKubeconfig } from '../../../pkg/host/state-directory.ts';
-import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
+import { claimDirectories, isOwnKubeconfig } from '../../../pkg/cluster/host/state-directory.ts';
+import { completeSpec } from '../../../pkg/cluster/model/settings/resolve.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 let home = '';

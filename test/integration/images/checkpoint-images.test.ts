@@ -2,12 +2,17 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import type { ImageManager } from '../../../pkg/images/image-manager.ts';
-import { PushedImages } from '../../../pkg/images/registry/pushed-images.ts';
-import { CheckpointImages, listCheckpointUsers } from '../../../pkg/images/retention/checkpoint-images.ts';
-import { imagePlaces, type ImagePlaces } from '../../../pkg/images/store/cluster-images.ts';
-import { managerWithoutNodes } from '../../../pkg/images/testing/image-manager.ts';
-import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../../../pkg/images/testing/sample-images.ts';
+import type { ImageManager } from '../../../pkg/cluster/images/image-manager.ts';
+import { PushedImages } from '../../../pkg/cluster/images/registry/pushed-images.ts';
+import { CheckpointImages, listCheckpointUsers } from '../../../pkg/cluster/images/retention/checkpoint-images.ts';
+import { imagePlaces, type ImagePlaces } from '../../../pkg/cluster/images/store/cluster-images.ts';
+import { managerWithoutNodes } from '../../../pkg/cluster/images/testing/image-manager.ts';
+import {
+  sampleImage,
+  sampleLayoutFiles,
+  tarOf,
+  writeSampleLayout,
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
 
 let directory: string;
 let places: ImagePlaces;

@@ -3,10 +3,10 @@ import path from 'node:path';
 import { X509Certificate } from 'node:crypto';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
-import { hostCaBundle } from '../../../pkg/images/outbound/host-cas.ts';
-import { hostCredentials, hostLogins } from '../../../pkg/images/outbound/host-credentials.ts';
-import { invokingUser } from '../../../pkg/host/host-user.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { hostCaBundle } from '../../../pkg/cluster/images/outbound/host-cas.ts';
+import { hostCredentials, hostLogins } from '../../../pkg/cluster/images/outbound/host-credentials.ts';
+import { invokingUser } from '../../../pkg/cluster/host/host-user.ts';
 
 const home = temporaryDirectory('host-settings-');
 chmodSync(home, 0o755);

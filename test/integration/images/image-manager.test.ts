@@ -6,7 +6,7 @@ import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { managerWithoutNodes } from '../../../pkg/images/testing/image-manager.ts';
+import { managerWithoutNodes } from '../../../pkg/cluster/images/testing/image-manager.ts';
 import {
   descriptorOf,
   sampleArchitecture,
@@ -18,15 +18,15 @@ import {
   writeSampleLayout,
   type SampleImage,
   type SampleLayer,
-} from '../../../pkg/images/testing/sample-images.ts';
-import { adoptSavedImages } from '../../../pkg/images/changes/adopt-saved-images.ts';
-import { imagePlaces } from '../../../pkg/images/store/cluster-images.ts';
-import { ImageCatalog } from '../../../pkg/images/registry/image-catalog.ts';
-import type { ImageHost } from '../../../pkg/images/image-manager.ts';
-import { archivePrefix, enginePrefix, type ImageSource } from '../../../pkg/images/sources/image-source.ts';
-import { describeLoaded, withStagedImages, type LoadedImage } from '../../../pkg/images/load-images.ts';
-import { layerType, OciLayout } from '../../../pkg/images/oci/oci-layout.ts';
-import { blobFile, digestOf, hostPlatform, indexType, type OciManifest } from '../../../pkg/images/oci/oci.ts';
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
+import { adoptSavedImages } from '../../../pkg/cluster/images/changes/adopt-saved-images.ts';
+import { imagePlaces } from '../../../pkg/cluster/images/store/cluster-images.ts';
+import { ImageCatalog } from '../../../pkg/cluster/images/registry/image-catalog.ts';
+import type { ImageHost } from '../../../pkg/cluster/images/image-manager.ts';
+import { archivePrefix, enginePrefix, type ImageSource } from '../../../pkg/cluster/images/sources/image-source.ts';
+import { describeLoaded, withStagedImages, type LoadedImage } from '../../../pkg/cluster/images/load-images.ts';
+import { layerType, OciLayout } from '../../../pkg/cluster/images/oci/oci-layout.ts';
+import { blobFile, digestOf, hostPlatform, indexType, type OciManifest } from '../../../pkg/cluster/images/oci/oci.ts';
 
 let [directory, layout] = ['', ''];
 beforeEach(() => {

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { tarOf } from '../../../pkg/images/testing/sample-images.ts';
-import { writeBlob } from '../../../pkg/images/oci/blob-writer.ts';
-import { openSource } from '../../../pkg/images/sources/image-source.ts';
-import { Staging } from '../../../pkg/images/sources/staging.ts';
+import { tarOf } from '../../../pkg/cluster/images/testing/sample-images.ts';
+import { writeBlob } from '../../../pkg/cluster/images/oci/blob-writer.ts';
+import { openSource } from '../../../pkg/cluster/images/sources/image-source.ts';
+import { Staging } from '../../../pkg/cluster/images/sources/staging.ts';
 
-jest.mock('../../../pkg/images/oci/blob-writer.ts');
+jest.mock('../../../pkg/cluster/images/oci/blob-writer.ts');
 const directory = temporaryDirectory('image-source-');
 
 // Smaller files are not written at once.
@@ -23,7 +23,7 @@ test.each([
   jest.mocked(writeBlob).mockImplementation((...args) => {
     running++;
     return jest
-      .requireActual('../../../pkg/images/oci/blob-writer.ts')
+      .requireActual('../../../pkg/cluster/images/oci/blob-writer.ts')
       .writeBlob(...args)
       .finally(() => running--);
   });

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
-import { createSelfSigned } from '../../../pkg/pki/certificates.ts';
+import { createSelfSigned } from '../../../pkg/base/pki/certificates.ts';
 import { configMaps, services } from '../../../pkg/client/resources.ts';
 import { EdgeRig } from '../../../pkg/addons/ingress/testing/edge-rig.ts';
 import { exact, GatewayCases, infra, rule } from '../../../pkg/addons/ingress/testing/gateway-cases.ts';

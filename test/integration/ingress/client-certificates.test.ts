@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { describeWith, installed, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { configMaps, secrets } from '../../../pkg/client/resources.ts';
-import { createCa } from '../../../pkg/pki/certificates.ts';
+import { createCa } from '../../../pkg/base/pki/certificates.ts';
 import { gateways } from '../../../pkg/addons/ingress/gateway/types.ts';
 import { createClientPki, type ClientPki } from '../../../pkg/addons/ingress/testing/client-pki.ts';
 import { EdgeRig } from '../../../pkg/addons/ingress/testing/edge-rig.ts';

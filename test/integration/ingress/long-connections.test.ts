@@ -12,7 +12,7 @@ import {
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { WebSocket, WebSocketServer } from 'ws';
 import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
-import { createSelfSigned } from '../../../pkg/pki/certificates.ts';
+import { createSelfSigned } from '../../../pkg/base/pki/certificates.ts';
 import { ingressClasses, ingresses } from '../../../pkg/client/resources.ts';
 import { ingressControllerName } from '../../../pkg/api/ingress-classes.ts';
 import { EdgeRig } from '../../../pkg/addons/ingress/testing/edge-rig.ts';

@@ -4,7 +4,7 @@ import { Duplex } from 'node:stream';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
 import type { Resource } from '../../../pkg/client/resource.ts';
-import { createSelfSigned } from '../../../pkg/pki/certificates.ts';
+import { createSelfSigned } from '../../../pkg/base/pki/certificates.ts';
 import { tcpRoutes, tlsRoutes, type StreamRoute } from '../../../pkg/addons/ingress/gateway/types.ts';
 import { EdgeRig } from '../../../pkg/addons/ingress/testing/edge-rig.ts';
 import { GatewayCases, infra, rule } from '../../../pkg/addons/ingress/testing/gateway-cases.ts';

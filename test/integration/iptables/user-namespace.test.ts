@@ -1,7 +1,7 @@
 import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { installed, testWith, userNamespaces } from '../../../pkg/base/testing/host-features.ts';
-import { Iptables, type CommandRunner } from '../../../pkg/iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../../pkg/base/iptables/iptables.ts';
 
 const test = testWith(userNamespaces, installed('iptables-nft'));
 

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { keyPairErrors } from '../../../pkg/base/crypto/key-pair.ts';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { parseSigningRequest } from '../../../pkg/pki/signing-requests.ts';
+import { parseSigningRequest } from '../../../pkg/base/pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../../../pkg/kubeadm/plan/control-plane-node.ts';
 import { createFixture, nodeOf, settingsOf, startMs, type NodeFixture } from '../../../pkg/kubeadm/testing/fixture.ts';
 import { encryptText } from '../../../pkg/base/crypto/aes-gcm.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { validChains } from '../../../pkg/pki/chains.ts';
+import { validChains } from '../../../pkg/base/pki/chains.ts';
 
 const test = testWith(installed('openssl'));
 

@@ -18,7 +18,7 @@ test.each(['ECDSA-P256', 'Ed25519', 'RSA-2048'])(
     const flags = ['--max-semi-space-size=1', '--eval', readNewKeys];
     const { status, signal, stderr } = spawnSync(
       process.execPath,
-      [...flags, path.join(__dirname, '../../../pkg/pki/keys.ts'), algorithm],
+      [...flags, path.join(__dirname, '../../../pkg/base/pki/keys.ts'), algorithm],
       { encoding: 'utf8', timeout: 120_000, killSignal: 'SIGKILL' },
     );
     expect({ status, signal, stderr }).toMatchObject({ status: 0, signal: null });

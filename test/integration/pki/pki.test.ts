@@ -9,9 +9,9 @@ import { certificateUser } from '../../../pkg/base/crypto/certificate-user.ts';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import type { KeyAlgorithm } from '../../../pkg/base/x509/algorithms.ts';
-import { createCa, createCertificate, createSelfSigned, signRequest } from '../../../pkg/pki/certificates.ts';
-import { createSigningRequest, parseSigningRequest } from '../../../pkg/pki/signing-requests.ts';
-import type { KeyUsage } from '../../../pkg/pki/usages.ts';
+import { createCa, createCertificate, createSelfSigned, signRequest } from '../../../pkg/base/pki/certificates.ts';
+import { createSigningRequest, parseSigningRequest } from '../../../pkg/base/pki/signing-requests.ts';
+import type { KeyUsage } from '../../../pkg/base/pki/usages.ts';
 
 x509.cryptoProvider.set(webcrypto as never);
 

@@ -2,9 +2,9 @@ import { setMaxListeners } from 'node:events';
 import path from 'node:path';
 import vm from 'node:vm';
 import { stop } from 'esbuild';
-import { bundleForBrowser } from '../../../pkg/playground/browser/bundle.ts';
-import { createWorkerContext } from '../../../pkg/playground/browser/testing/worker-context.ts';
-import { startBrowserControlPlane } from '../../../pkg/playground/browser/browser-control-plane.ts';
+import { bundleForBrowser } from '../../../pkg/tools/playground/browser/bundle.ts';
+import { createWorkerContext } from '../../../pkg/tools/playground/browser/testing/worker-context.ts';
+import { startBrowserControlPlane } from '../../../pkg/tools/playground/browser/browser-control-plane.ts';
 
 // Node.js warns about many event listeners; browsers do not.
 beforeAll(() => setMaxListeners(0));
@@ -18,7 +18,7 @@ async function runInWorker<T>(entry: string, call: string): Promise<T> {
   const { context, close } = createWorkerContext();
   try {
     vm.runInContext(
-      await bundleForBrowser(path.join(__dirname, '../../../pkg/playground/browser/testing', entry)),
+      await bundleForBrowser(path.join(__dirname, '../../../pkg/tools/playground/browser/testing', entry)),
       context,
     );
     return (await vm.runInContext(`bundle.${call}`, context)) as T;

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import type { TypedResult } from '../../../pkg/playground/terminal/testing/test-terminal.ts';
+import type { TypedResult } from '../../../pkg/tools/playground/terminal/testing/test-terminal.ts';
 import { openBrowser } from '../dashboard/browser.ts';
 import { serveSite } from '../dashboard/site-server.ts';
 import { enterLine } from '../dashboard/terminal.ts';

@@ -1,5 +1,5 @@
-import { parseScript } from '../../../pkg/simulator/shell/parse.ts';
-import { ShellSyntaxError } from '../../../pkg/simulator/shell/syntax.ts';
+import { parseScript } from '../../../pkg/libraries/simulator/shell/parse.ts';
+import { ShellSyntaxError } from '../../../pkg/libraries/simulator/shell/syntax.ts';
 
 export type Step = { readonly command: string } | { readonly manifest: string };
 

@@ -1,4 +1,4 @@
-import { TestPlayground, type TypedResult } from '../../../pkg/playground/terminal/testing/test-terminal.ts';
+import { TestPlayground, type TypedResult } from '../../../pkg/tools/playground/terminal/testing/test-terminal.ts';
 
 /** One shell of a playground. */
 export interface Shell {

@@ -1,21 +1,21 @@
 /**
- * Writes pkg/playground/browser/deferred-modules.ts. It runs the playground's worker through the start of a session, and
+ * Writes pkg/tools/playground/browser/deferred-modules.ts. It runs the playground's worker through the start of a session, and
  * lists the large modules whose exports were never read.
  */
 import { setMaxListeners } from 'node:events';
 import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
-import { readIdentity } from '../../../pkg/dashboard/source/identity.ts';
-import { kubectlIn, startTestWorker } from '../../../pkg/dashboard/source/playground/testing/test-worker.ts';
-import type { WorkerClient } from '../../../pkg/dashboard/source/playground/worker-client.ts';
-import { WorkerTransport } from '../../../pkg/dashboard/source/playground/worker-transport.ts';
-import { watchedResources } from '../../../pkg/history/watched-resources.ts';
-import { allowCommonJs, browserOptions } from '../../../pkg/playground/browser/bundle.ts';
+import { readIdentity } from '../../../pkg/tools/dashboard/source/identity.ts';
+import { kubectlIn, startTestWorker } from '../../../pkg/tools/dashboard/source/playground/testing/test-worker.ts';
+import type { WorkerClient } from '../../../pkg/tools/dashboard/source/playground/worker-client.ts';
+import { WorkerTransport } from '../../../pkg/tools/dashboard/source/playground/worker-transport.ts';
+import { watchedResources } from '../../../pkg/tools/history/watched-resources.ts';
+import { allowCommonJs, browserOptions } from '../../../pkg/tools/playground/browser/bundle.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
-const workerFile = 'pkg/playground/browser/worker.ts';
-const listFile = path.join(root, 'pkg/playground/browser/deferred-modules.ts');
+const workerFile = 'pkg/tools/playground/browser/worker.ts';
+const listFile = path.join(root, 'pkg/tools/playground/browser/deferred-modules.ts');
 /** A smaller module is not worth its placeholder. */
 const deferredBytesMin = 500;
 
@@ -30,7 +30,8 @@ const commands = [
 ];
 
 const isCandidate = (file: string): boolean =>
-  /^pkg\/(?!playground\/|generated\/).*\.ts$/.test(file) && statSync(path.join(root, file)).size >= deferredBytesMin;
+  /^pkg\/(?!tools\/playground\/|generated\/).*\.ts$/.test(file) &&
+  statSync(path.join(root, file)).size >= deferredBytesMin;
 
 /** Replaces each candidate with a proxy, which records reads and evaluates the module on the first one. */
 const recordReads: Plugin = {

@@ -1,4 +1,4 @@
-import type { TypedResult } from '../../../pkg/playground/terminal/testing/test-terminal.ts';
+import type { TypedResult } from '../../../pkg/tools/playground/terminal/testing/test-terminal.ts';
 import type { Adaptation, Exercise } from './adaptation.ts';
 import type { Playground, Shell } from './playground.ts';
 

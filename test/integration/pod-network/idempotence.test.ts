@@ -13,8 +13,8 @@ import { FakeApiServer } from '../../../pkg/client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../pkg/client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../../pkg/client/testing/virtual-time.ts';
 import type { Node } from '../../../pkg/generated/types/core-v1.ts';
-import { Iptables } from '../../../pkg/iptables/iptables.ts';
-import { faultyRunner } from '../../../pkg/iptables/testing/faulty-runner.ts';
+import { Iptables } from '../../../pkg/base/iptables/iptables.ts';
+import { faultyRunner } from '../../../pkg/base/iptables/testing/faulty-runner.ts';
 import { NodeNetwork } from '../../../pkg/addons/pod-network/node-network.ts';
 import { Kernel } from '../../../pkg/addons/pod-network/testing/kernel.ts';
 

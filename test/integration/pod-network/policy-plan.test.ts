@@ -10,7 +10,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from '../../../pkg/generated/types/networking-v1.ts';
-import { emptied, emptyTable, tableChanges } from '../../../pkg/iptables/nft-table.ts';
+import { emptied, emptyTable, tableChanges } from '../../../pkg/base/iptables/nft-table.ts';
 import { blockRanges } from '../../../pkg/api/address-ranges.ts';
 import {
   planPolicies,

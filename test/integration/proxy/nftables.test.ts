@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { emptyTable, tableChanges, type NftTable } from '../../../pkg/iptables/nft-table.ts';
+import { emptyTable, tableChanges, type NftTable } from '../../../pkg/base/iptables/nft-table.ts';
 import type { RenderOptions } from '../../../pkg/proxy/render-options.ts';
 import type { ServicePortModel } from '../../../pkg/proxy/service-model.ts';
 import { renderTable } from '../../../pkg/proxy/nftables/render.ts';

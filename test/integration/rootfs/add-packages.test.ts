@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { hostArchitecture } from '../../../pkg/host/architecture.ts';
-import { addPackages } from '../../../pkg/rootfs/build-rootfs.ts';
-import { debian, MockMirror, sha256Of } from '../../../pkg/rootfs/mirror.fixture.ts';
+import { hostArchitecture } from '../../../pkg/cluster/host/architecture.ts';
+import { addPackages } from '../../../pkg/cluster/rootfs/build-rootfs.ts';
+import { debian, MockMirror, sha256Of } from '../../../pkg/cluster/rootfs/mirror.fixture.ts';
 
 const test = testWith(installed('dpkg-deb'), installed('xz'));
 const mirror = new MockMirror();

@@ -2,10 +2,10 @@ import { cpSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync 
 import path from 'node:path';
 import { installed, namespacesDriver, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { selectRootfs } from '../../../pkg/host/rootfs.ts';
-import { buildRootfs } from '../../../pkg/rootfs/build-rootfs.ts';
-import { packageSources } from '../../../pkg/rootfs/package-sources.ts';
-import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
+import { selectRootfs } from '../../../pkg/cluster/host/rootfs.ts';
+import { buildRootfs } from '../../../pkg/cluster/rootfs/build-rootfs.ts';
+import { packageSources } from '../../../pkg/cluster/rootfs/package-sources.ts';
+import { linkTestRootfs } from '../../../pkg/cluster/rootfs/rootfs.fixture.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));
 

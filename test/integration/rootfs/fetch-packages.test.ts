@@ -1,12 +1,22 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { discardPackages, fetchedNames, fetchPackages, wasDiscarded } from '../../../pkg/rootfs/fetch-packages.ts';
-import { fetchImagePackages } from '../../../pkg/rootfs/image-packages.ts';
-import { debian, MockMirror, sha256Of } from '../../../pkg/rootfs/mirror.fixture.ts';
-import { hostArchitecture } from '../../../pkg/host/architecture.ts';
-import type { Environment } from '../../../pkg/host/host-user.ts';
-import { groupSuites, pinnedGroup, type DebianFile, type PackageGroup } from '../../../pkg/rootfs/package-list.ts';
+import {
+  discardPackages,
+  fetchedNames,
+  fetchPackages,
+  wasDiscarded,
+} from '../../../pkg/cluster/rootfs/fetch-packages.ts';
+import { fetchImagePackages } from '../../../pkg/cluster/rootfs/image-packages.ts';
+import { debian, MockMirror, sha256Of } from '../../../pkg/cluster/rootfs/mirror.fixture.ts';
+import { hostArchitecture } from '../../../pkg/cluster/host/architecture.ts';
+import type { Environment } from '../../../pkg/cluster/host/host-user.ts';
+import {
+  groupSuites,
+  pinnedGroup,
+  type DebianFile,
+  type PackageGroup,
+} from '../../../pkg/cluster/rootfs/package-list.ts';
 
 const mirror = new MockMirror();
 const directory = (): string => path.join(mirror.home, 'debs');

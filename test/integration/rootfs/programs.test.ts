@@ -1,7 +1,7 @@
 import { installed, namespacesDriver, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { Toolbox } from '../../../pkg/host/toolbox.ts';
-import { linkTestRootfs } from '../../../pkg/rootfs/rootfs.fixture.ts';
+import { Toolbox } from '../../../pkg/cluster/host/toolbox.ts';
+import { linkTestRootfs } from '../../../pkg/cluster/rootfs/rootfs.fixture.ts';
 
 const test = testWith(namespacesDriver, installed('xz'));
 

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Channel } from '../../../pkg/base/collections/channel.ts';
 import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
-import { findExecutable } from '../../../pkg/host/find-executable.ts';
-import { readXz, unpackPackages } from '../../../pkg/rootfs/unpack-packages.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
+import { readXz, unpackPackages } from '../../../pkg/cluster/rootfs/unpack-packages.ts';
 
 const test = testWith(installed('dpkg-deb'), installed('xz'));
 
-jest.mock('../../../pkg/host/find-executable.ts');
+jest.mock('../../../pkg/cluster/host/find-executable.ts');
 
 const names = ['a', 'b', 'c'];
 let directory = '';

@@ -7,9 +7,9 @@ import {
   testWith,
   userNamespaces,
 } from '../../../pkg/base/testing/host-features.ts';
-import type { CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
-import type { HostCheck } from '../../../pkg/host/host-check.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import type { CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
+import type { HostCheck } from '../../../pkg/cluster/host/host-check.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
 const testAsRoot = testWith(
   rootUser,

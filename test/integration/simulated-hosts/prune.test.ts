@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { installed, rootUser, testWith, userNamespaces } from '../../../pkg/base/testing/host-features.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 
 const testAsRoot = testWith(rootUser, userNamespaces, ...['ip', 'newuidmap'].map(installed));
 

@@ -1,6 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../pkg/base/clock.ts';
-import { type TestCluster, type CommandResult, startTestCluster } from '../../../pkg/simulator/testing/test-cluster.ts';
+import {
+  type TestCluster,
+  type CommandResult,
+  startTestCluster,
+} from '../../../pkg/libraries/simulator/testing/test-cluster.ts';
 
 const stepMs = 1000;
 const echo = `

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { forwardPort } from '../../../pkg/simulator/testing/forward-port.ts';
-import { type TestCluster, startTestCluster } from '../../../pkg/simulator/testing/test-cluster.ts';
+import { forwardPort } from '../../../pkg/libraries/simulator/testing/forward-port.ts';
+import { type TestCluster, startTestCluster } from '../../../pkg/libraries/simulator/testing/test-cluster.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {

@@ -3,10 +3,10 @@ import { mkdirSync, readFileSync, truncateSync, writeFileSync, appendFileSync } 
 import path from 'node:path';
 import { tarCreateFlags } from '../../../pkg/base/archive/extract-tar.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { extractDiskFiles } from '../../../pkg/snapshot/disk-files.ts';
-import { openSavedFile } from '../../../pkg/snapshot/open-saved-file.ts';
-import { openState } from '../../../pkg/snapshot/state/read-state.ts';
+import { startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
+import { extractDiskFiles } from '../../../pkg/cluster/saved-files/disk-files.ts';
+import { openSavedFile } from '../../../pkg/cluster/saved-files/open-saved-file.ts';
+import { openState } from '../../../pkg/libraries/saved-state/read-state.ts';
 
 const released = (name: string): string => path.resolve(__dirname, '../../repository/releases/stores', name);
 

@@ -6,10 +6,10 @@ import { silentLogger } from '../../../pkg/base/log.ts';
 import { randomInt, SeededRandom } from '../../../pkg/base/random.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { readNodeFile } from '../../../pkg/snapshot/node-file.ts';
-import { readState } from '../../../pkg/snapshot/node/open-node.ts';
-import { reserveRevisions, StateWriter } from '../../../pkg/snapshot/node/state-writer.ts';
+import { startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
+import { readNodeFile } from '../../../pkg/cluster/saved-files/node-file.ts';
+import { readState } from '../../../pkg/node/saved/open-node.ts';
+import { reserveRevisions, StateWriter } from '../../../pkg/node/saved/state-writer.ts';
 
 const collections = {
   ConfigMap: '/api/v1/namespaces/default/configmaps',

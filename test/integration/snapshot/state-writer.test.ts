@@ -6,11 +6,11 @@ import { VirtualClock } from '../../../pkg/base/clock.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { testIdempotence } from '../../../pkg/base/testing/idempotence.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { type Snapshot, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { readNodeFile } from '../../../pkg/snapshot/node-file.ts';
-import { StateWriter, reserveRevisions } from '../../../pkg/snapshot/node/state-writer.ts';
-import { readState } from '../../../pkg/snapshot/node/open-node.ts';
-import { ObjectPacker } from '../../../pkg/snapshot/state/packed-objects.ts';
+import { type Snapshot, startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
+import { readNodeFile } from '../../../pkg/cluster/saved-files/node-file.ts';
+import { StateWriter, reserveRevisions } from '../../../pkg/node/saved/state-writer.ts';
+import { readState } from '../../../pkg/node/saved/open-node.ts';
+import { ObjectPacker } from '../../../pkg/libraries/saved-state/packed-objects.ts';
 
 const folder = temporaryDirectory('kept-state-');
 const file = path.join(folder, 'state.tar');

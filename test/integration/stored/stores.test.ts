@@ -4,10 +4,10 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { recordFormat } from '../../../pkg/cluster-model/state/formats.ts';
-import { stateFiles } from '../../../pkg/cluster-model/state/layout.ts';
-import { extractDiskFiles } from '../../../pkg/snapshot/disk-files.ts';
-import { openSavedFile } from '../../../pkg/snapshot/open-saved-file.ts';
+import { recordFormat } from '../../../pkg/cluster/model/state/formats.ts';
+import { stateFiles } from '../../../pkg/cluster/model/state/layout.ts';
+import { extractDiskFiles } from '../../../pkg/cluster/saved-files/disk-files.ts';
+import { openSavedFile } from '../../../pkg/cluster/saved-files/open-saved-file.ts';
 
 const samples = path.join(__dirname, '../../repository/releases/stores/b3a5255f');
 const openSample = (file: string) => openSavedFile(path.join(samples, file), 'cluster');

@@ -1,4 +1,4 @@
-import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { startControlPlane, type ControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 import { type Answer, type Send, rawClient } from '../../upstream/advisories/raw-client.ts';
 
 // All tests share one server and use separate objects.

@@ -1,6 +1,6 @@
 import type { Pod } from '../../../pkg/generated/types/core-v1.ts';
-import { isClean } from '../../../pkg/what-if/outcome/outcome.ts';
-import { SmallCluster } from '../../../pkg/what-if/testing/small-cluster.ts';
+import { isClean } from '../../../pkg/tools/what-if/outcome/outcome.ts';
+import { SmallCluster } from '../../../pkg/tools/what-if/testing/small-cluster.ts';
 
 const started: SmallCluster[] = [];
 afterEach(async () => {

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { JsonObject } from '../../../pkg/base/json.ts';
-import { Iptables, runSystemCommand } from '../../../pkg/iptables/iptables.ts';
+import { Iptables, runSystemCommand } from '../../../pkg/base/iptables/iptables.ts';
 import { missingParts } from '../../../pkg/proxy/ipvs/kernel-support.ts';
 import { IpvsWriter } from '../../../pkg/proxy/ipvs/ipvs-writer.ts';
 import type { RenderOptions } from '../../../pkg/proxy/render-options.ts';

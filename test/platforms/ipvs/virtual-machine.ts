@@ -9,7 +9,7 @@ import { SystemRandom } from '../../../pkg/base/random.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
-import { startControlPlane } from '../../../pkg/embedded/library.ts';
+import { startControlPlane } from '../../../pkg/libraries/embedded/library.ts';
 
 export const say = (line: string): unknown => process.stdout.write(`${line}\n`);
 export function run(command: string): string {

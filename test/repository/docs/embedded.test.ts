@@ -1,7 +1,7 @@
 import vm from 'node:vm';
 import { until } from '../../../pkg/base/testing/until.ts';
-import type { ControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import * as library from '../../../pkg/embedded/library.ts';
+import type { ControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
+import * as library from '../../../pkg/libraries/embedded/library.ts';
 import { blockOf } from './code-blocks.ts';
 
 /** Runs an example from the testing guide, and returns the control plane that it starts. */

@@ -124,7 +124,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/development/flag.md': guides,
   'docs/development/setting.md': guides,
   'pkg/api/kinds/README.md': guides,
-  'pkg/dashboard/lessons/README.md': guides,
+  'pkg/tools/dashboard/lessons/README.md': guides,
   'test/support/docker/README.md': { 'engine.sh start': running },
   'test/robustness/linearizability/README.md': { 'go run': { reason: 'needs Go and its modules' } },
   'test/upstream/README.md': {

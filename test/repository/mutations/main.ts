@@ -18,16 +18,8 @@ const { values, positionals } = parseArgs({
     unreached: { type: 'boolean', default: false },
   },
 });
-const clusterPackages = [
-  'pkg/cluster',
-  'pkg/cluster-model',
-  'pkg/host',
-  'pkg/host-network',
-  'pkg/images',
-  'pkg/rootfs',
-  'pkg/builder',
-];
-const directories = positionals.length > 0 ? positionals : ['cmd', ...clusterPackages, 'pkg/kubeadm', 'pkg/kubelet'];
+const directories =
+  positionals.length > 0 ? positionals : ['cmd', 'pkg/cluster', 'pkg/node', 'pkg/kubeadm', 'pkg/kubelet'];
 const inDirectories = new RegExp(`^(${directories.join('|')})(/|$|(?<=/))`);
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);

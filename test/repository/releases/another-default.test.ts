@@ -12,17 +12,17 @@ import { kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
 import { parseOptions } from '../../../pkg/base/options.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { completeRecord } from '../../../pkg/cluster/migrations/records.ts';
-import { quickFlags, specOfQuickFlags } from '../../../pkg/cluster-model/settings/quick-flags.ts';
-import { completeSpec } from '../../../pkg/cluster-model/settings/resolve.ts';
-import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { selectedFeatures } from '../../../pkg/embedded/core.ts';
-import { assetScripts } from '../../../pkg/embedded/envtest/asset-scripts.ts';
+import { quickFlags, specOfQuickFlags } from '../../../pkg/cluster/model/settings/quick-flags.ts';
+import { completeSpec } from '../../../pkg/cluster/model/settings/resolve.ts';
+import { startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
+import { selectedFeatures } from '../../../pkg/libraries/embedded/core.ts';
+import { assetScripts } from '../../../pkg/libraries/embedded/envtest/asset-scripts.ts';
 import { versionOf } from '../../../pkg/kubeadm/config/cluster-version.ts';
 import { initSettings, storedCluster } from '../../../pkg/kubeadm/config/load.ts';
 import { readDocuments } from '../../../pkg/kubeadm/config/read-documents.ts';
 import { upgradeTarget } from '../../../pkg/kubeadm/upgrade/version-policy.ts';
-import { fromSavedState, toSavedState } from '../../../pkg/playground/browser/saved-state.ts';
-import { stateOfObjects } from '../../../pkg/snapshot/state/state-of-objects.ts';
+import { fromSavedState, toSavedState } from '../../../pkg/tools/playground/browser/saved-state.ts';
+import { stateOfObjects } from '../../../pkg/libraries/saved-state/state-of-objects.ts';
 
 jest.mock('../../../pkg/base/kubernetes-version.ts', () => ({
   ...jest.requireActual<object>('../../../pkg/base/kubernetes-version.ts'),

@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { MemoryStorage } from '../../../pkg/apiserver/storage/memory-storage.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { VolumeCopies } from '../../../pkg/cluster/checkpoint/node/volume-copies.ts';
-import { CheckpointFiles } from '../../../pkg/cluster/checkpoint/objects/checkpoint-files.ts';
-import { withoutElapsedTime } from '../../../pkg/cluster/checkpoint/objects/elapsed-time.ts';
-import { EtcdEntry } from '../../../pkg/cluster/checkpoint/objects/etcd-store.ts';
-import { MemoryObjectStore } from '../../../pkg/cluster/checkpoint/objects/memory-store.ts';
-import { planCheckpoint } from '../../../pkg/cluster/checkpoint/objects/plan-checkpoint.ts';
+import { VolumeCopies } from '../../../pkg/node/checkpoint/pods/volume-copies.ts';
+import { CheckpointFiles } from '../../../pkg/cluster/checkpoint/stored/checkpoint-files.ts';
+import { withoutElapsedTime } from '../../../pkg/node/checkpoint/objects/elapsed-time.ts';
+import { EtcdEntry } from '../../../pkg/cluster/checkpoint/stored/etcd-store.ts';
+import { MemoryObjectStore } from '../../../pkg/node/checkpoint/objects/memory-store.ts';
+import { planCheckpoint } from '../../../pkg/node/checkpoint/objects/plan-checkpoint.ts';
 
 const parent = temporaryDirectory('released-checkpoints-');
 const memory = new MemoryObjectStore(new MemoryStorage());

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const repository = path.resolve(__dirname, '../../..');
-const packages = ['pkg/cluster*', 'pkg/host*', 'pkg/images', 'pkg/rootfs', 'pkg/builder', 'cmd/cli', 'cmd/internal'];
+const packages = ['pkg/cluster', 'pkg/node', 'pkg/libraries/start-cluster', 'cmd/cli', 'cmd/internal'];
 const sources = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...packages], {
   cwd: repository,
 })
@@ -18,8 +18,11 @@ const generalTexts = new Set([
   'cmd/cli/help.ts',
   'cmd/cli/kind/commands.ts',
   'cmd/cli/reference.ts',
-  'pkg/builder/engine/docker-api.ts',
-  'pkg/rootfs/shell-files.ts',
+  'pkg/cluster/builder/engine/docker-api.ts',
+  'pkg/cluster/rootfs/shell-files.ts',
+  'pkg/cluster/saved-files/disk-files.ts',
+  'pkg/cluster/saved-files/formats.ts',
+  'pkg/node/systemd/command.ts',
 ]);
 
 const comments = /^\s*(\/\/|\/?\*).*/;

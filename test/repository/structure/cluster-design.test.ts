@@ -4,15 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const repository = path.resolve(__dirname, '../../..');
-const packages = [
-  'pkg/cluster',
-  'pkg/cluster-model',
-  'pkg/host',
-  'pkg/host-network',
-  'pkg/images',
-  'pkg/rootfs',
-  'pkg/builder',
-];
+const packages = ['pkg/cluster', 'pkg/node', 'pkg/libraries/start-cluster', 'pkg/libraries/testcontainers'];
 const sources = execFileSync('find', [...packages, 'cmd/cli', 'cmd/internal', '-name', '*.ts'], { cwd: repository })
   .toString()
   .split('\n')
@@ -24,7 +16,7 @@ const filesWith = (pattern: RegExp): string[] =>
 
 test('only the state package names an entry of a state directory', () => {
   const entry = /path\.join\([\w.#]*stateDirectory, ['`]|'(machines|quick|registry|mounts)\.json'/;
-  expect(filesWith(entry)).toEqual(['pkg/cluster-model/state/layout.ts']);
+  expect(filesWith(entry)).toEqual(['pkg/cluster/model/state/layout.ts']);
 });
 
 test("only one module chooses code by a driver's name", () => {
@@ -36,15 +28,15 @@ test("only one module knows the layout of a node's disk", () => {
   const directory = /\bvar-(lib|log)\b|\b(etc|cni)\\?\/(upper|work)\b|\bdisk\\?\/%|\/var\/lib\/coxswain-checkpoints/;
   const bootFile = /('|\}\/)boot\.(env|log)['`]|path\.join\(.*, '(pid|fstab|services)'\)/;
   const otherEntry = /path\.join\(([\w.#]*\bdisk|nodeDirectory\([^)]*\)), ['`]/;
-  expect(filesWith(directory)).toEqual(['pkg/cluster-model/state/node-disk.ts']);
-  expect(filesWith(bootFile)).toEqual(['pkg/cluster-model/state/node-disk.ts']);
+  expect(filesWith(directory)).toEqual(['pkg/cluster/model/state/node-disk.ts']);
+  expect(filesWith(bootFile)).toEqual(['pkg/cluster/model/state/node-disk.ts']);
   expect(filesWith(otherEntry)).toEqual([]);
 });
 
 test('the operations on a cluster leave it to the back end to ask whether it is quick', () => {
   const question = /\bisQuick\b|\bquick(\)| [!=]==| \?| &&| \|\|)|instanceof NamespaceDriver/;
   const operations =
-    /^pkg\/(builder|images|cluster\/(drivers\/namespaces\/backend|checkpoint|modes|operations|readiness))\//;
+    /^pkg\/(node\/checkpoint|cluster\/(builder|images|drivers\/namespaces\/backend|checkpoint|modes|operations|readiness))\//;
   const askingFiles = filesWith(question).filter((file) => operations.test(file));
   expect(askingFiles).toEqual(['pkg/cluster/drivers/namespaces/backend/namespaces-backend.ts']);
 });

@@ -29,8 +29,8 @@ test('ignores tables of kinds and commands, entry points and UI components', () 
     source('pkg/api/kinds/core/pod.ts', 'export const pod = 1;\nexport function podErrors() {}\n'),
     source('pkg/api/pod.ts', 'export const pod = 2;\nexport type podErrors = string;\n'),
     source('pkg/api/pod.test.ts', 'export const pod = 3;\n'),
-    source('pkg/dashboard/view/clock.tsx', 'export function Clock() {}\n'),
-    source('pkg/dashboard/model/clock.ts', 'export interface Clock {}\n'),
+    source('pkg/tools/dashboard/view/clock.tsx', 'export function Clock() {}\n'),
+    source('pkg/tools/dashboard/model/clock.ts', 'export interface Clock {}\n'),
     source('cmd/a/main.ts', 'export async function main() {}\nexport class Place {}\n'),
     source('cmd/a/place.ts', 'export async function main() {}\nexport interface Place {}\n'),
   ]);

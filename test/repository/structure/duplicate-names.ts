@@ -6,7 +6,7 @@ import { componentOf, exportsOf, isGenerated, isTest, packageOf, type SourceFile
 const commandExports = new Set(['main', 'optionRows', 'acceptedFlags']);
 /** In these files, each constant is named after the kind or the command that it describes. */
 const tables =
-  /^pkg\/(api\/kinds\/|client\/resources\.ts|kubectl\/describe\/|kubectl\/verbs\/|dashboard\/lessons\/topics\/)/;
+  /^pkg\/(api\/kinds\/|client\/resources\.ts|kubectl\/describe\/|kubectl\/verbs\/|tools\/dashboard\/lessons\/topics\/)/;
 
 /** UI components (`.tsx`) are named after the model that they render, so they are not counted. */
 const isCounted = (file: string, form: string, name: string): boolean =>

@@ -14,18 +14,18 @@ const migrations = [
 const readers = {
   'records, saved clusters and the local registry': [
     'pkg/base/kubernetes-version.ts',
-    'pkg/cluster-model/state/formats.ts',
-    'pkg/images/registry/pushed-images.ts',
+    'pkg/cluster/model/state/formats.ts',
+    'pkg/cluster/images/registry/pushed-images.ts',
   ],
   'the objects in a container engine': [
     'pkg/cluster/drivers/docker/engine-objects.ts',
     'pkg/cluster/drivers/docker/image-names.ts',
   ],
   'the add-ons in a checkpoint or a saved cluster': [
-    'pkg/cluster/checkpoint/objects/current-components.ts',
-    'pkg/cluster/modes/quick/node/upgrade-add-ons.ts',
+    'pkg/node/checkpoint/objects/current-components.ts',
+    'pkg/node/quick/upgrade-add-ons.ts',
   ],
-  'the tree store in the cache': ['pkg/rootfs/shared-cache.ts'],
+  'the tree store in the cache': ['pkg/cluster/rootfs/shared-cache.ts'],
   "etcd's data": ['pkg/etcd/server/', 'pkg/etcd/wal/', 'pkg/etcd/wire/codec.ts'],
   "a state directory's .gitignore": ['pkg/base/files/git-ignore.ts'],
   objects: ['pkg/addons/cloud/service-controller.ts', 'pkg/controller/history/revision-data.ts'],

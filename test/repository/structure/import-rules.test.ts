@@ -11,7 +11,7 @@ test.each([
   ['pkg/cluster/modes/quick/a.ts', 'pkg/cluster/drivers/docker/a.ts', 'pkg/cluster/modes is below pkg/cluster/drivers'],
   ['pkg/unlisted/a.ts', 'pkg/base/a.ts', 'the file belongs to no package'],
   ['pkg/kubelet/work/a.ts', 'pkg/kubelet/pod/a.ts', undefined],
-  ['pkg/embedded/a.ts', 'pkg/scheduler/a.ts', undefined],
+  ['pkg/libraries/embedded/a.ts', 'pkg/scheduler/a.ts', undefined],
 ])('%s imports %s: %s', (file, target, rule) => {
   expect(brokenRule(file, target)).toBe(rule);
 });

@@ -1,14 +1,17 @@
 import { layersOfComponents, packageRules, stacks, wiring } from '../../../pkg/layers.ts';
 import { isTest, packageOf, type SourceFile } from './source-tree.ts';
 
-/** Each add-on is a component of its own. */
+/** Each add-on, library and tool is a component of its own. */
 function componentDirectory(file: string): string {
-  return /^pkg\/addons\/[^/]+|^pkg\/[^/]+/.exec(file)?.[0] ?? file;
+  return /^pkg\/(addons|libraries|tools)\/[^/]+|^pkg\/[^/]+/.exec(file)?.[0] ?? file;
 }
 
-/** Returns the place of a package in its component's stack. The component's own directory is above the first. */
-function stackPosition(component: string, name: string): number {
-  return stacks[component]?.indexOf(name.slice(component.length + 1)) ?? -1;
+/** Whether a package imports one that is above it in its stack. The stack's own directory is above the first. */
+function goesUp(from: string, to: string): boolean {
+  const owner = Object.keys(stacks).findLast((name) => `${from}/`.startsWith(`${name}/`));
+  if (owner === undefined || !`${to}/`.startsWith(`${owner}/`)) return false;
+  const position = (name: string): number => stacks[owner]?.indexOf(name.slice(owner.length + 1)) ?? -1;
+  return position(to) < position(from);
 }
 
 /** Returns the rule of pkg/layers.ts that an import breaks, or undefined if it is allowed. */
@@ -20,17 +23,13 @@ export function brokenRule(file: string, target: string): string | undefined {
   const importer = packageRules[from];
   const imported = packageRules[to];
   if (importer === undefined || imported === undefined) return 'the file belongs to no package';
-  const component = componentDirectory(file);
-  const isSameComponent = component === componentDirectory(target);
+  const isSameComponent = componentDirectory(file) === componentDirectory(target);
   if (imported.layer > importer.layer) return `layer ${importer.layer} is below layer ${imported.layer}`;
   const isIntendedUser = imported.onlyFor?.some((user) => file.startsWith(`${user}/`)) ?? true;
   if (from !== to && importer.layer <= 3 && !isIntendedUser) return `${to} is only for ${imported.onlyFor?.join(', ')}`;
-  if (isSameComponent) {
-    const goesUp = stackPosition(component, to) < stackPosition(component, from);
-    return goesUp ? `${from} is below ${to}` : undefined;
-  }
-  const areComponents = imported.layer === importer.layer && layersOfComponents.includes(importer.layer);
-  return areComponents ? 'components do not import each other' : undefined;
+  if (imported.layer < importer.layer) return undefined;
+  if (isSameComponent) return goesUp(from, to) ? `${from} is below ${to}` : undefined;
+  return layersOfComponents.includes(importer.layer) ? 'components do not import each other' : undefined;
 }
 
 /** Returns the packages that each package imports. A wiring file may import packages that build on its own. */

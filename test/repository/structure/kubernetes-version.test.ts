@@ -35,15 +35,15 @@ test('only programs and the entry points of libraries know the default version',
     'pkg/base/options.ts',
     'pkg/base/parse-kubernetes-version.ts',
     // startCluster(), and the commands that create clusters.
-    'pkg/cluster-model/settings/resolve.ts',
-    'pkg/cluster-model/settings/settings.ts',
+    'pkg/cluster/model/settings/resolve.ts',
+    'pkg/cluster/model/settings/settings.ts',
     // startControlPlane(), and envtest's programs.
-    'pkg/embedded/core.ts',
-    'pkg/embedded/envtest/asset-scripts.ts',
     // Programs that report their own version.
     'pkg/kubeadm/config/cluster-version.ts',
     'pkg/kubeadm/config/constants.ts',
     'pkg/kubectl/verbs/version.ts',
+    'pkg/libraries/embedded/core.ts',
+    'pkg/libraries/embedded/envtest/asset-scripts.ts',
   ]);
 });
 

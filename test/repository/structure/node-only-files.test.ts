@@ -2,7 +2,7 @@ import { nodeOnlyFiles } from './node-only-files.ts';
 import { filesWithNode } from './runtime-imports.ts';
 import { readSources } from './source-tree.ts';
 
-const found = filesWithNode(readSources(), ['pkg/embedded/core.ts']);
+const found = filesWithNode(readSources(), ['pkg/libraries/embedded/core.ts']);
 
 test('only the listed files of the embedded control plane import Node.js modules', () => {
   const added = [...found].filter(([file]) => !nodeOnlyFiles.includes(file));

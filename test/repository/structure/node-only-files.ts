@@ -19,6 +19,6 @@ export const nodeOnlyFiles: readonly string[] = [
   'pkg/base/signals.ts',
   'pkg/base/http/web-socket.ts',
   'pkg/client/kubeconfig.ts',
-  'pkg/pki/certificates.ts',
-  'pkg/pki/keys.ts',
+  'pkg/base/pki/certificates.ts',
+  'pkg/base/pki/keys.ts',
 ];

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isTest, listFiles, root } from './source-tree.ts';
 
-const sources = listFiles(/^(pkg\/(cluster[^/]*|host[^/]*|images|rootfs|builder)|cmd)\/.*\.ts$/)
+const sources = listFiles(/^(pkg\/(cluster|node|libraries\/(start-cluster|testcontainers))|cmd)\/.*\.ts$/)
   .filter((file) => !isTest(file))
   .map((file) => ({ file, text: readFileSync(path.join(root, file), 'utf8') }));
 

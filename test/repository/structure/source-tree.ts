@@ -70,7 +70,8 @@ export function packageOf(file: string): string | undefined {
 }
 
 /** Directories that hold several independent components. */
-const groups = /^pkg\/(addons\/[^/]+|etcd\/(raft|client|ctl)|cri\/[^/]+)(?=\/|$)/;
+const groups =
+  /^pkg\/((addons|libraries|tools)\/[^/]+|base\/(pki|iptables)|node\/(systemd|crictl|saved)|cluster\/(model|host|network|images|rootfs|builder|saved-files)|etcd\/(raft|client|ctl)|cri\/[^/]+)(?=\/|$)/;
 
 /** Returns the component that a path belongs to, such as `pkg/kubelet` for `pkg/kubelet/volumes`. */
 export function componentOf(file: string): string {

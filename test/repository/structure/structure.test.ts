@@ -125,7 +125,7 @@ describe('the source tree', () => {
 
   test('only pkg/api/yaml parses YAML', () => {
     // The first bundles the package for the browser; the second edits a kubeconfig and keeps its comments.
-    const exceptions = ['pkg/playground/browser/lazy/yaml.ts', 'pkg/cluster/contexts/kubeconfig-text.ts'];
+    const exceptions = ['pkg/tools/playground/browser/lazy/yaml.ts', 'pkg/cluster/contexts/kubeconfig-text.ts'];
     const mayParse = (file: string): boolean =>
       isTest(file) || /^(test|pkg\/api\/yaml)\//.test(file) || exceptions.includes(file);
     expectNone(

@@ -1,5 +1,5 @@
 /** The commands that change a cluster, and what must hold after each was interrupted. */
-import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/images/testing/sample-images.ts';
+import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/images/testing/sample-images.ts';
 import { unpackedImages, userImages } from './images.ts';
 import type { ClusterKind, User } from './user.ts';
 

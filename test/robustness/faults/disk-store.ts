@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { enter, hold, release, type Holder } from './namespaces.ts';
 
 const repository = path.resolve(import.meta.dirname, '../../..');

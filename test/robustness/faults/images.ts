@@ -1,5 +1,5 @@
 /** Looks at a cluster's images, as the user sees them and on the nodes' disks. Each sample image has a file /id. */
-import type { ListedImage } from '../../../pkg/images/list-images.ts';
+import type { ListedImage } from '../../../pkg/cluster/images/list-images.ts';
 import { clustersDirectory, type User } from './user.ts';
 
 /**

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { must } from '../../../pkg/base/assert.ts';
-import { childPids } from '../../../pkg/host/proc.ts';
+import { childPids } from '../../../pkg/cluster/host/proc.ts';
 import { mountPoint, type DiskStore } from './disk-store.ts';
 import { enter, hold, release, type Holder } from './namespaces.ts';
 

@@ -1,4 +1,4 @@
-import { poll } from '../../../pkg/host/poll.ts';
+import { poll } from '../../../pkg/cluster/host/poll.ts';
 import type { ClusterSummary } from '../../../pkg/cluster/operations/summary.ts';
 import type { Laptop, Outcome } from './laptop.ts';
 

@@ -6,7 +6,7 @@ import { must } from '../../../pkg/base/assert.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { randomInt, SeededRandom } from '../../../pkg/base/random.ts';
 import { nodes, pods, services } from '../../../pkg/client/resources.ts';
-import { finishSetup } from '../../../pkg/cluster/checkpoint/finish-setup.ts';
+import { finishSetup } from '../../../pkg/cluster/modes/finish-setup.ts';
 import { type Disturbance, disturbances, inWebPod } from './disturbances.ts';
 import { type Observation, observeNodes, observeObjects } from './observe.ts';
 import { installShop } from './shop.ts';

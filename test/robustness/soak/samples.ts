@@ -1,4 +1,4 @@
-import type { ClusterNode } from '../../../pkg/cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../../../pkg/cluster/model/contracts/node.ts';
 import { growthFailures, type NamedTrend, type Point, type Tolerance, trendOf } from './trend.ts';
 
 const tolerances = {

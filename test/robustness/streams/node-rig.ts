@@ -15,7 +15,7 @@ import type { Session } from '../../../pkg/cri/docker/commands.ts';
 import { forward } from '../../../pkg/cri/docker/streaming/port-forward.ts';
 import { StreamingServer } from '../../../pkg/cri/docker/streaming/streaming-server.ts';
 import { passThrough } from '../../../pkg/kubelet/server/streaming-proxy.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { acceptPorts } from '../../../pkg/transport/streaming/accept-ports.ts';
 
 export const loopback = '127.0.0.1';

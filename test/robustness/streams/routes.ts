@@ -13,7 +13,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { until } from '../../../pkg/base/testing/until.ts';
 import { openCommand } from '../../../pkg/cluster/drivers/docker/container-exec.ts';
 import { RelayClient, serveRelay } from '../../../pkg/cluster/drivers/docker/relay.ts';
-import { forwardConnections } from '../../../pkg/host-network/forwarding/forward.ts';
+import { forwardConnections } from '../../../pkg/cluster/network/forwarding/forward.ts';
 import { loopback, NodeRig, stdoutFrames } from './node-rig.ts';
 import type { Receiver, Sender } from './peers.ts';
 

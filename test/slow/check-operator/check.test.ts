@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { reportOf, runCheck, upgradeReportOf } from '../../../pkg/check-operator/testing/run-check.ts';
+import { reportOf, runCheck, upgradeReportOf } from '../../../pkg/tools/check-operator/testing/run-check.ts';
 
 const directory = temporaryDirectory('check-operator-test-');
 const plan = 'crash 02-configure update configmaps/shop-config';

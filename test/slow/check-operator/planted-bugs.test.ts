@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { reportOf, runCheck } from '../../../pkg/check-operator/testing/run-check.ts';
+import { reportOf, runCheck } from '../../../pkg/tools/check-operator/testing/run-check.ts';
 
 const directory = temporaryDirectory('planted-bugs-');
-const webhook = ['--install', path.join(__dirname, '../../../pkg/check-operator/testing/webhook.yaml')];
+const webhook = ['--install', path.join(__dirname, '../../../pkg/tools/check-operator/testing/webhook.yaml')];
 const defaulted = '--wait-for=01-create:jsonpath={.spec.size}=small';
 jest.setTimeout(900_000);
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { databaseInstall, upgradeReportOf } from '../../../pkg/check-operator/testing/run-check.ts';
+import { databaseInstall, upgradeReportOf } from '../../../pkg/tools/check-operator/testing/run-check.ts';
 
 const directory = temporaryDirectory('planted-changes-');
 const { crd, rbac } = databaseInstall;

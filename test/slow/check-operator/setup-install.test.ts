@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import type { CheckOptions } from '../../../pkg/check-operator/check-options.ts';
-import { install } from '../../../pkg/check-operator/setup/install.ts';
+import type { CheckOptions } from '../../../pkg/tools/check-operator/check-options.ts';
+import { install } from '../../../pkg/tools/check-operator/setup/install.ts';
 
 const directory = temporaryDirectory('check-operator-install-');
 jest.setTimeout(120_000);

@@ -6,14 +6,14 @@ import { removeTree, walkTree } from '../../../pkg/base/files/file-tree.ts';
 import { FaultyRun } from '../../../pkg/base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../../pkg/base/testing/odd-files.ts';
 import { copyDirectory } from '../../../pkg/kubelet/volumes/copy-directory.ts';
-import { Progress } from '../../../pkg/cluster-model/contracts/progress.ts';
+import { Progress } from '../../../pkg/cluster/model/contracts/progress.ts';
 import { rejectHostLinks } from '../../../pkg/cluster/drivers/namespaces/host-links.ts';
-import type { ClusterManifest } from '../../../pkg/snapshot/cluster-file.ts';
-import { manifestRoomBytes, writeClusterFile } from '../../../pkg/snapshot/cluster-directory.ts';
+import type { ClusterManifest } from '../../../pkg/cluster/saved-files/cluster-file.ts';
+import { manifestRoomBytes, writeClusterFile } from '../../../pkg/cluster/saved-files/cluster-directory.ts';
 import { openCluster, openCopy, readManifest } from '../../../pkg/cluster/saved/open-cluster.ts';
 import { packDisks, type PackRequest } from '../../../pkg/cluster/saved/pack-disks.ts';
 import type { ClusterCopy } from '../../../pkg/cluster/saved/save-cluster.ts';
-import { reportFullDisk } from '../../../pkg/cluster-model/state/disk-full.ts';
+import { reportFullDisk } from '../../../pkg/cluster/model/state/disk-full.ts';
 
 jest.setTimeout(120_000);
 

@@ -1,17 +1,17 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Node } from '../../../pkg/generated/types/core-v1.ts';
-import { startLesson, type StartedLesson } from '../../../pkg/dashboard/lessons/start-lesson.ts';
-import { cleanUpLesson } from '../../../pkg/dashboard/lessons/clean-up-lesson.ts';
-import type { Kubectl } from '../../../pkg/dashboard/lessons/lesson-kubectl.ts';
-import { namespaceOf, withNode } from '../../../pkg/dashboard/lessons/lesson.ts';
-import { lessons } from '../../../pkg/dashboard/lessons/lessons.ts';
-import { LessonCluster } from '../../../pkg/dashboard/lessons/testing/lesson-cluster.ts';
+import { startLesson, type StartedLesson } from '../../../pkg/tools/dashboard/lessons/start-lesson.ts';
+import { cleanUpLesson } from '../../../pkg/tools/dashboard/lessons/clean-up-lesson.ts';
+import type { Kubectl } from '../../../pkg/tools/dashboard/lessons/lesson-kubectl.ts';
+import { namespaceOf, withNode } from '../../../pkg/tools/dashboard/lessons/lesson.ts';
+import { lessons } from '../../../pkg/tools/dashboard/lessons/lessons.ts';
+import { LessonCluster } from '../../../pkg/tools/dashboard/lessons/testing/lesson-cluster.ts';
 import {
   genericAttempts,
   solutions,
   type Step,
   wrongSolutions,
-} from '../../../pkg/dashboard/lessons/testing/solutions.ts';
+} from '../../../pkg/tools/dashboard/lessons/testing/solutions.ts';
 
 const minuteMs = 60_000;
 const everything = 'all,pvc,configmaps,resourcequotas,pdb,hpa,roles,rolebindings';

@@ -7,19 +7,22 @@ import { ApiClient } from '../../../pkg/client/api-client.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { deployments, pods } from '../../../pkg/client/resources.ts';
-import { kubectlIn as kubectl, startTestWorker } from '../../../pkg/dashboard/source/playground/testing/test-worker.ts';
-import type { WorkerClient } from '../../../pkg/dashboard/source/playground/worker-client.ts';
-import { readIdentity } from '../../../pkg/dashboard/source/identity.ts';
-import { WorkerTransport } from '../../../pkg/dashboard/source/playground/worker-transport.ts';
-import { watchBySocket } from '../../../pkg/dashboard/source/watch-socket.ts';
-import { bundleWorker } from '../../../pkg/playground/browser/bundle-worker.ts';
-import { bundleForBrowser } from '../../../pkg/playground/browser/bundle.ts';
-import { memoryDatabases } from '../../../pkg/playground/browser/testing/memory-databases.ts';
-import type { WorkerContext } from '../../../pkg/playground/browser/testing/worker-context.ts';
+import {
+  kubectlIn as kubectl,
+  startTestWorker,
+} from '../../../pkg/tools/dashboard/source/playground/testing/test-worker.ts';
+import type { WorkerClient } from '../../../pkg/tools/dashboard/source/playground/worker-client.ts';
+import { readIdentity } from '../../../pkg/tools/dashboard/source/identity.ts';
+import { WorkerTransport } from '../../../pkg/tools/dashboard/source/playground/worker-transport.ts';
+import { watchBySocket } from '../../../pkg/tools/dashboard/source/watch-socket.ts';
+import { bundleWorker } from '../../../pkg/tools/playground/browser/bundle-worker.ts';
+import { bundleForBrowser } from '../../../pkg/tools/playground/browser/bundle.ts';
+import { memoryDatabases } from '../../../pkg/tools/playground/browser/testing/memory-databases.ts';
+import type { WorkerContext } from '../../../pkg/tools/playground/browser/testing/worker-context.ts';
 
 const namespace = 'default';
 const hourMs = 3_600_000;
-const entry = (name: string): string => path.join(__dirname, '../../../pkg/playground/browser', name);
+const entry = (name: string): string => path.join(__dirname, '../../../pkg/tools/playground/browser', name);
 let script = '';
 const workers: WorkerContext[] = [];
 
@@ -121,7 +124,7 @@ test('supports logs, exec and interactive shells', async () => {
 
 /** A link from a version with fake nodes. It holds a Deployment, a Service, a Job and a ConfigMap. */
 const olderState = readFileSync(
-  path.join(__dirname, '../../../pkg/dashboard/source/playground/testdata/link-with-fake-nodes.txt'),
+  path.join(__dirname, '../../../pkg/tools/dashboard/source/playground/testdata/link-with-fake-nodes.txt'),
   'utf8',
 ).trim();
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { runCommand } from '../../../pkg/host/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
 const root = temporaryDirectory('action-');
 const at = (file: string): string => path.join(root, file);

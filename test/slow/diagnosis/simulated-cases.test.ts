@@ -1,6 +1,6 @@
 // Broken workloads on simulated nodes. Unlike those of cases.ts, they need no recording.
-import { diagnoseCluster } from '../../../pkg/diagnosis/client/diagnose-cluster.ts';
-import { TestPlayground } from '../../../pkg/playground/terminal/testing/test-terminal.ts';
+import { diagnoseCluster } from '../../../pkg/tools/diagnosis/client/diagnose-cluster.ts';
+import { TestPlayground } from '../../../pkg/tools/playground/terminal/testing/test-terminal.ts';
 import {
   deployment,
   type Fields,

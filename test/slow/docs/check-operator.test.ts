@@ -8,7 +8,7 @@ import { fetched } from '../../integration/clients/server.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 
 const directory = temporaryDirectory('docs-check-operator-');
-const fixtures = path.join(__dirname, '../../../pkg/check-operator/testing');
+const fixtures = path.join(__dirname, '../../../pkg/tools/check-operator/testing');
 const helm = fetched('helm');
 jest.setTimeout(600_000);
 

@@ -23,7 +23,7 @@ import { recordGenerated } from '../../../pkg/kubeadm/node/generated-files.ts';
 import { manifestFile, type Component } from '../../../pkg/kubeadm/control-plane/static-pods.ts';
 import { kubeProxyObjects } from '../../../pkg/kubeadm/cluster/node-daemons.ts';
 import { runPhases } from '../../../pkg/kubeadm/phases/phase.ts';
-import { createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { leafLifetime, readCa, writePair } from '../../../pkg/kubeadm/pki/certificates.ts';
 import { kubeadmPaths } from '../../../pkg/kubeadm/config/constants.ts';
 import { initializedNode } from '../../../pkg/kubeadm/testing/initialized-node.ts';

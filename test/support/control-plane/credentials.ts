@@ -1,7 +1,12 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../../pkg/pki/certificates.ts';
+import {
+  createCa,
+  createCertificate,
+  type CertificateRequest,
+  type KeyPair,
+} from '../../../pkg/base/pki/certificates.ts';
 
 /** The users of the recorded scenarios; their names, uids and groups appear in recorded responses. */
 const users = [

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
-import { addPackages } from '../../../pkg/rootfs/build-rootfs.ts';
+import { addPackages } from '../../../pkg/cluster/rootfs/build-rootfs.ts';
 import { runcPackages, unpackPinned } from '../pinned-tools.ts';
 
 async function fetchDocker(target: string): Promise<void> {

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { CommandOptions, CommandResult } from '../../../pkg/cluster-model/contracts/node.ts';
-import { mustRun, runCommand } from '../../../pkg/host/run-command.ts';
+import type { CommandOptions, CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
+import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { mockNames } from './mock-registries.ts';
 
 const repository = path.resolve(import.meta.dirname, '../../..');

@@ -8,8 +8,8 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { blobFile, digestOf, type OciManifest } from '../../../pkg/images/oci/oci.ts';
-import { imageName, layoutImages } from '../../../pkg/images/oci/layout-index.ts';
+import { blobFile, digestOf, type OciManifest } from '../../../pkg/cluster/images/oci/oci.ts';
+import { imageName, layoutImages } from '../../../pkg/cluster/images/oci/layout-index.ts';
 import {
   sampleBlob,
   sampleImage,
@@ -17,7 +17,7 @@ import {
   tarOf,
   type SampleBlob,
   type SampleLayer,
-} from '../../../pkg/images/testing/sample-images.ts';
+} from '../../../pkg/cluster/images/testing/sample-images.ts';
 
 interface Rules {
   /** The host of the token server. */

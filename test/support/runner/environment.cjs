@@ -27,7 +27,7 @@ module.exports = class Environment extends TestEnvironment {
   }
 
   async teardown() {
-    // See pkg/recording/running-tests.ts. A cluster that was never stopped must not reach the next file.
+    // See pkg/tools/recording/running-tests.ts. A cluster that was never stopped must not reach the next file.
     delete globalThis[Symbol.for('coxswain.running-tests.v1')];
     for (const directory of this.global.directoriesToRemove) rmSync(directory, { recursive: true, force: true });
     for (const server of this.global.serversToClose) server.close();

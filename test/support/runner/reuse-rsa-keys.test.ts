@@ -1,5 +1,5 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
-import { generateKeys, privateKeyPem } from '../../../pkg/pki/keys.ts';
+import { generateKeys, privateKeyPem } from '../../../pkg/base/pki/keys.ts';
 
 test('a test file never gets the same RSA key twice', async () => {
   const concurrentPairs = await Promise.all([generateKeys('RSA-2048'), generateKeys('RSA-2048')]);

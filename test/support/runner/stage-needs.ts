@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { linux, rootNamespaces, rootUser, unmetNeeds } from '../../../pkg/base/testing/host-features.ts';
-import type { HostCheck } from '../../../pkg/host/host-check.ts';
+import type { HostCheck } from '../../../pkg/cluster/host/host-check.ts';
 
 /** Returns why the need is not met, or undefined if it is. */
 type Probe = () => string | undefined;

@@ -63,7 +63,7 @@ const furtherChecks: readonly Stage[] = [
   check('lint', node('node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto')),
   check('dead-code', node('node_modules/knip/bin/knip.js', '--no-progress')),
   { name: 'structure', ...inJest('--runInBand', '--selectProjects', 'structure'), needs: ['git'], sharing: 'core' },
-  check('dashboard-types', tsc('pkg/dashboard/tsconfig.json')),
+  check('dashboard-types', tsc('pkg/tools/dashboard/tsconfig.json')),
   check('shellcheck', script('test/support/runner/shellcheck.ts'), ['shellcheck', 'git']),
   check('generated', script('proto/generator/main.ts', '--check')),
 ];

@@ -5,7 +5,7 @@ import { at } from '../../../pkg/api/behavior.ts';
 import { readJson } from '../../../pkg/api/decode/json-text.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import { jsonText } from '../../../pkg/base/json-text.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 
 const urlPlaceholder = 'https://webhook.invalid';
 const caPlaceholder = 'd2ViaG9vayBDQQ==';

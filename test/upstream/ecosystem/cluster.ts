@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { mustRun } from '../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from '../../support/checkout.ts';
 import type { TestCluster } from '../../support/test-cluster.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { collect, writeAnswers } from './verdict-table.ts';

@@ -11,7 +11,7 @@ import { localConfig } from '../../../pkg/apiserver/local-config.ts';
 import { nodeOutgoing } from '../../../pkg/apiserver/outgoing/node-outgoing.ts';
 import { buildApiServer, type ApiServer } from '../../../pkg/apiserver/server.ts';
 import { MemoryStorage } from '../../../pkg/apiserver/storage/memory-storage.ts';
-import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { sendInProcess, type Reply } from './in-process.ts';
 import type { Sent } from './requests.ts';
 import { setup, tokenFile, tokenOf, type Requester } from './users.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../../pkg/libraries/embedded/control-plane.ts';
 import { readRecording, readServer, runCases } from './answers.ts';
 import { type Behavior, type Cluster, httpCase, sessionCase } from './cases/case.ts';
 import { pathCases } from './cases/paths.ts';

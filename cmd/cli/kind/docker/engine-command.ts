@@ -1,7 +1,7 @@
 import { spawn, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import type { CommandResult } from '../../../../pkg/cluster-model/contracts/node.ts';
-import { exitCodeOf, runCommand } from '../../../../pkg/host/run-command.ts';
+import type { CommandResult } from '../../../../pkg/cluster/model/contracts/node.ts';
+import { exitCodeOf, runCommand } from '../../../../pkg/cluster/host/run-command.ts';
 
 /** Starts a program, and passes this process's termination on to it. */
 export function startProgram([program = '', ...args]: readonly string[], stdio: StdioOptions) {

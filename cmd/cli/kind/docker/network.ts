@@ -1,7 +1,7 @@
 /** The engine's network `kind`, on which containers reach the API server by the name of its node. */
 import { errorMessage } from '../../../../pkg/base/errors.ts';
-import { driverTraits } from '../../../../pkg/cluster-model/contracts/driver-features.ts';
-import { kindHostname } from '../../../../pkg/cluster-model/contracts/topology.ts';
+import { driverTraits } from '../../../../pkg/cluster/model/contracts/driver-features.ts';
+import { kindHostname } from '../../../../pkg/cluster/model/contracts/topology.ts';
 import { clusterLabel } from '../../../../pkg/cluster/drivers/docker/cluster-engine.ts';
 import { connectEngine } from '../../../../pkg/cluster/drivers/docker/engine.ts';
 import { startApiRelay } from '../../../../pkg/cluster/drivers/docker/port-relay.ts';

@@ -2,8 +2,8 @@
 import { fstatSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError } from '../../../../pkg/base/option-error.ts';
-import { builtInCommand } from '../../../../pkg/host/built-in-kubectl.ts';
-import { scriptCommand } from '../../../../pkg/host/shell-script.ts';
+import { builtInCommand } from '../../../../pkg/cluster/host/built-in-kubectl.ts';
+import { scriptCommand } from '../../../../pkg/cluster/host/shell-script.ts';
 import type { CommandLine } from '../../command-line.ts';
 import { startProgram } from './engine-command.ts';
 import type { NodeContainer } from './node-containers.ts';

@@ -10,10 +10,10 @@ import {
   ipv6AddressOf,
   ipv6NetworkOf,
   type NodeSpec,
-} from '../../../../pkg/cluster-model/contracts/topology.ts';
-import { hostPidOfNode, nodePids, sandboxPathsOf } from '../../../../pkg/host/sandbox-process.ts';
+} from '../../../../pkg/cluster/model/contracts/topology.ts';
+import { hostPidOfNode, nodePids, sandboxPathsOf } from '../../../../pkg/cluster/host/sandbox-process.ts';
 import type { LocalCluster } from '../../../../pkg/cluster/cluster.ts';
-import { plannedNodes } from '../../../../pkg/cluster-model/settings/resolve.ts';
+import { plannedNodes } from '../../../../pkg/cluster/model/settings/resolve.ts';
 import type { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
 

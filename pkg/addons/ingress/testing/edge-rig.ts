@@ -12,7 +12,7 @@ import { SystemClock } from '../../../base/clock.ts';
 import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
 import { listen } from '../../../base/http/listen.ts';
 import { silentLogger, type Logger } from '../../../base/log.ts';
-import { createSelfSigned } from '../../../pki/certificates.ts';
+import { createSelfSigned } from '../../../base/pki/certificates.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { freePortBlock, freePorts } from '../../../base/testing/free-ports.ts';
 import { until } from '../../../base/testing/until.ts';

@@ -1,5 +1,5 @@
 import type { IpFamily } from '../../../base/ip-address.ts';
-import type { Iptables } from '../../../iptables/iptables.ts';
+import type { Iptables } from '../../../base/iptables/iptables.ts';
 import { chainPrefix, entryChain, renderIptables } from './render-iptables.ts';
 import type { RenderInput } from './render.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { CommandRunner } from '../../../iptables/iptables.ts';
-import { emptied, emptyTable, type NftTable, runNft, tableChanges } from '../../../iptables/nft-table.ts';
+import type { CommandRunner } from '../../../base/iptables/iptables.ts';
+import { emptied, emptyTable, type NftTable, runNft, tableChanges } from '../../../base/iptables/nft-table.ts';
 import { policyTable, type RenderInput, renderPolicies } from './render.ts';
 
 /** How often the kernel is checked for rules that another process has flushed. */

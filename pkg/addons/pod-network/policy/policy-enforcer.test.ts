@@ -11,8 +11,8 @@ import { namespaces, networkPolicies, nodes, pods } from '../../../client/resour
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
-import { type CommandRunner, Iptables } from '../../../iptables/iptables.ts';
-import { MemoryTables } from '../../../iptables/testing/memory-tables.ts';
+import { type CommandRunner, Iptables } from '../../../base/iptables/iptables.ts';
+import { MemoryTables } from '../../../base/iptables/testing/memory-tables.ts';
 import { CniResults, type PodAttachment, type RefreshableAttachments } from './cni-results.ts';
 import { PolicyEnforcer } from './policy-enforcer.ts';
 

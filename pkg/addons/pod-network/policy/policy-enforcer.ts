@@ -11,7 +11,7 @@ import { Informer, type InformerEvent } from '../../../client/informer.ts';
 import { ingressClasses, namespaces, networkPolicies, pods } from '../../../client/resources.ts';
 import type { Namespace, Node, Pod } from '../../../generated/types/core-v1.ts';
 import type { IngressClass, NetworkPolicy } from '../../../generated/types/networking-v1.ts';
-import type { CommandRunner, Iptables } from '../../../iptables/iptables.ts';
+import type { CommandRunner, Iptables } from '../../../base/iptables/iptables.ts';
 import { podRanges } from '../routes.ts';
 import type { RefreshableAttachments } from './cni-results.ts';
 import { IptablesRules } from './iptables-rules.ts';

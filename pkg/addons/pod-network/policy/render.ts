@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type IpFamily, ipFamily } from '../../../base/ip-address.ts';
-import type { NftChain, NftCollection, NftTable } from '../../../iptables/nft-table.ts';
+import type { NftChain, NftCollection, NftTable } from '../../../base/iptables/nft-table.ts';
 import { blockRanges, formatRange } from '../../../api/address-ranges.ts';
 import { directions, type AllowRule, type Direction, type PolicyPlan, type PortMatch } from './policy-plan.ts';
 

@@ -1,5 +1,5 @@
-import { MemoryTables } from '../../../iptables/testing/memory-tables.ts';
-import type { CommandRunner } from '../../../iptables/iptables.ts';
+import { MemoryTables } from '../../../base/iptables/testing/memory-tables.ts';
+import type { CommandRunner } from '../../../base/iptables/iptables.ts';
 
 /** The routes, addresses and rules of a fake node. Counts the commands that are run. */
 export class Kernel {

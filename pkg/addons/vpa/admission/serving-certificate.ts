@@ -1,4 +1,4 @@
-import { createServingChain } from '../../../pki/certificates.ts';
+import { createServingChain } from '../../../base/pki/certificates.ts';
 
 /** Longer than any process runs. Each process creates its own certificate. */
 const lifetimeMs = 10 * 365 * 24 * 3_600_000;

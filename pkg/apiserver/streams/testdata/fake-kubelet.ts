@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { constants, gzipSync, inflateSync } from 'node:zlib';
 import { listen } from '../../../base/http/listen.ts';
-import { createCa, createCertificate } from '../../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../../base/pki/certificates.ts';
 import { encodeData } from '../../../transport/spdy/frames.ts';
 
 export interface FakeKubelet {

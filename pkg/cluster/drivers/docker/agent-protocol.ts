@@ -7,8 +7,8 @@ import { PassThrough, type Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { OptionError } from '../../../base/option-error.ts';
-import { ClusterError, type ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { ClusterError, type ClusterErrorCode } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { execCommand } from './container-exec.ts';
 
 export interface AgentRequest {

@@ -8,9 +8,9 @@ import { canConnect } from '../../../base/http/can-connect.ts';
 import { listen } from '../../../base/http/listen.ts';
 import { aborted } from '../../../base/signals.ts';
 import { splice } from '../../../base/splice.ts';
-import { usableSocketPath } from '../../../host/usable-socket-path.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { forwarderFiles } from '../../../cluster-model/state/layout.ts';
+import { usableSocketPath } from '../../host/usable-socket-path.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { forwarderFiles } from '../../model/state/layout.ts';
 import { Multiplexer } from './multiplexer.ts';
 import { RelayClient } from './relay.ts';
 

@@ -7,7 +7,7 @@ import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchive, installationStamp } from './container-files.ts';
 import { NestedNode } from './container-node.ts';
 import { unlessMissing } from './engine.ts';
-import type { Installation } from '../../../host/package-directory.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
 /** Podman extracts an archive into a volume only if the destination is in that volume. */
 const inVolume = (file: string): string => file.slice(volumeMount.Target.length);

@@ -1,11 +1,11 @@
 import { realpathSync } from 'node:fs';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { Environment } from '../../../host/host-user.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { Environment } from '../../host/host-user.ts';
 import { addressOf, localEngineAddresses } from './engine-address.ts';
 import { connectEngine, connectTo, type ConnectedEngine } from './engine.ts';
-import { isCopyOf } from '../../../host/state-directory.ts';
-import { stateFiles } from '../../../cluster-model/state/layout.ts';
-import type { EngineRecord } from '../../../cluster-model/state/formats.ts';
+import { isCopyOf } from '../../host/state-directory.ts';
+import { stateFiles } from '../../model/state/layout.ts';
+import type { EngineRecord } from '../../model/state/formats.ts';
 
 /** The containers and the network of a cluster have this label. Its value is the path of the state directory. */
 export const clusterLabel = 'io.coxswain.cluster';

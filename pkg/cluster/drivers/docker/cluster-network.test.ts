@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { rangesOverlap } from '../../../cluster-model/config/address-ranges.ts';
+import { rangesOverlap } from '../../model/config/address-ranges.ts';
 import { createNetwork, type NetworkRequest } from './cluster-network.ts';
 
 /** Creates a network on an engine that has 192.168.208.0/20 and offers `offered`. Returns the network's ranges. */

@@ -1,9 +1,9 @@
 import type Docker from 'dockerode';
 import { parseCidr } from '../../../api/addresses.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { rangesOverlap } from '../../../cluster-model/config/address-ranges.ts';
-import { chooseNodeNetwork } from '../../../cluster-model/config/node-network.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { rangesOverlap } from '../../model/config/address-ranges.ts';
+import { chooseNodeNetwork } from '../../model/config/node-network.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { isConflict, unlessMissing } from './engine.ts';
 
 const mtuOption = 'com.docker.network.driver.mtu';

@@ -2,8 +2,8 @@
 import { request } from 'node:http';
 import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
 import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
-import type { Environment } from '../../../host/host-user.ts';
-import { portOf } from '../../../images/outbound/host-proxy.ts';
+import type { Environment } from '../../host/host-user.ts';
+import { portOf } from '../../images/outbound/host-proxy.ts';
 import { engineAddresses } from './engine-address.ts';
 
 const engineMsMax = 5_000;

@@ -8,9 +8,9 @@ import { create, entriesSync } from 'tar';
 import { Readable } from 'node:stream';
 import { formatAdvice } from '../../../base/advice.ts';
 import { freePort } from '../../../base/testing/free-ports.ts';
-import { createCa } from '../../../pki/certificates.ts';
-import { Progress } from '../../../cluster-model/contracts/progress.ts';
-import { runCommand } from '../../../host/run-command.ts';
+import { createCa } from '../../../base/pki/certificates.ts';
+import { Progress } from '../../model/contracts/progress.ts';
+import { runCommand } from '../../host/run-command.ts';
 import { buildInContainer } from './container-build.ts';
 
 let directory = '';

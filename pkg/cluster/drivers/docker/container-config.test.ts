@@ -1,5 +1,5 @@
-import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
-import type { ClusterSettings } from '../../../cluster-model/config/cluster-settings.ts';
+import { rangesOf } from '../../model/config/address-ranges.ts';
+import type { ClusterSettings } from '../../model/config/cluster-settings.ts';
 import {
   configLabel,
   containerConfig,
@@ -10,8 +10,8 @@ import {
 } from './container-config.ts';
 import type { EngineFacts } from './engine.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
-import { clusterSettingsOf } from '../../../cluster-model/settings/cluster-spec.ts';
-import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
+import { clusterSettingsOf } from '../../model/settings/cluster-spec.ts';
+import { completeSpec } from '../../model/settings/resolve.ts';
 
 const plain = clusterSettingsOf(completeSpec({}));
 const mirrors = [{ registry: 'docker.io', url: 'http://localhost:5002' }];

@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type Docker from 'dockerode';
-import type { ClusterSettings, HostMount, NetworkSettings } from '../../../cluster-model/config/cluster-settings.ts';
-import { apiPort } from '../../../cluster-model/contracts/topology.ts';
-import type { Environment } from '../../../host/host-user.ts';
-import { standardPath } from '../../../host/toolbox.ts';
-import { hostnameOf, isLoopback, portOf, proxyVariables } from '../../../images/outbound/host-proxy.ts';
+import type { ClusterSettings, HostMount, NetworkSettings } from '../../model/config/cluster-settings.ts';
+import { apiPort } from '../../model/contracts/topology.ts';
+import type { Environment } from '../../host/host-user.ts';
+import { standardPath } from '../../host/toolbox.ts';
+import { hostnameOf, isLoopback, portOf, proxyVariables } from '../../images/outbound/host-proxy.ts';
 import { clusterLabel } from './cluster-engine.ts';
 import type { EngineFacts } from './engine.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';

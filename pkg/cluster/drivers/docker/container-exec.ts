@@ -7,8 +7,8 @@ import { failOnBrokenPipe } from '../../../base/broken-pipe.ts';
 import { drained } from '../../../base/drained.ts';
 import { countStreamedBytes } from '../../../base/memory/streamed-bytes.ts';
 import { sendAtOnce } from '../../../base/splice.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult } from '../../model/contracts/node.ts';
 import { OutputReader } from '../../../transport/docker-output.ts';
 import { joinStreams } from '../../../base/join-streams.ts';
 

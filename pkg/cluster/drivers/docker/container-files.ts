@@ -5,9 +5,9 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { entries as tarEntries } from 'tar';
-import { tarStream, type TarEntry } from '../../../images/oci/tar-stream.ts';
-import { fingerprint } from '../../../rootfs/fingerprint.ts';
-import type { Installation } from '../../../host/package-directory.ts';
+import { tarStream, type TarEntry } from '../../images/oci/tar-stream.ts';
+import { fingerprint } from '../../rootfs/fingerprint.ts';
+import type { Installation } from '../../host/package-directory.ts';
 import { TarError } from '../../../base/archive/tar-header.ts';
 
 export interface ContainerFile {

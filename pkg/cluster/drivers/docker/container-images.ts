@@ -1,15 +1,15 @@
 /** The image commands for a cluster in a container. Only the layers that it lacks leave the host. */
 import { Readable } from 'node:stream';
 import { formatAdvice } from '../../../base/advice.ts';
-import { targetOfImage } from '../../../images/oci/blob-stores.ts';
-import { namedRow, ociArchive } from '../../../images/oci/image-archives.ts';
-import type { RemovedImage } from '../../../images/image-manager.ts';
-import type { ListedImage } from '../../../images/list-images.ts';
-import { withStagedImages, type LoadedImage, type StageOptions } from '../../../images/load-images.ts';
-import type { StoredLayer } from '../../../images/oci/oci-layout.ts';
+import { targetOfImage } from '../../images/oci/blob-stores.ts';
+import { namedRow, ociArchive } from '../../images/oci/image-archives.ts';
+import type { RemovedImage } from '../../images/image-manager.ts';
+import type { ListedImage } from '../../images/list-images.ts';
+import { withStagedImages, type LoadedImage, type StageOptions } from '../../images/load-images.ts';
+import type { StoredLayer } from '../../images/oci/oci-layout.ts';
 import { type AgentCaller } from './agent-protocol.ts';
 import type { ClusterContainer } from './cluster-container.ts';
-import type { PrunedImages } from '../../../images/retention/unused-images.ts';
+import type { PrunedImages } from '../../images/retention/unused-images.ts';
 
 /** Where the agent's messages go. */
 type Caller = Pick<AgentCaller, 'print' | 'onInterrupt'>;

@@ -1,8 +1,8 @@
 import type { Container } from 'dockerode';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
-import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
-import type { ClusterNode, CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
-import { RemoteNode } from '../../../host/remote-node.ts';
+import { hostnameOfNode } from '../../model/contracts/topology.ts';
+import type { ClusterNode, CommandOptions, CommandResult } from '../../model/contracts/node.ts';
+import { RemoteNode } from '../../host/remote-node.ts';
 import type { NodeAction, NodeState } from './agent-protocol.ts';
 import { attachCommand, execCommand } from './container-exec.ts';
 

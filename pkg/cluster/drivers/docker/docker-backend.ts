@@ -7,14 +7,14 @@ import type { Advice } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { onAbort } from '../../../base/signals.ts';
-import { partialName } from '../../../snapshot/cluster-directory.ts';
+import { partialName } from '../../saved-files/cluster-directory.ts';
 import type { CheckpointAction } from '../../checkpoint/contracts.ts';
-import type { BuildRequest, BuiltImage } from '../../../builder/build-request.ts';
-import type { DockerEndpoint } from '../../../builder/docker-endpoint.ts';
+import type { BuildRequest, BuiltImage } from '../../builder/build-request.ts';
+import type { DockerEndpoint } from '../../builder/docker-endpoint.ts';
 import { withUploadedContexts } from './upload-contexts.ts';
-import { notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ForwardedPort, DownOptions } from '../../../cluster-model/contracts/node.ts';
-import type { Progress } from '../../../cluster-model/contracts/progress.ts';
+import { notRunningError } from '../../model/contracts/cluster-error.ts';
+import type { ForwardedPort, DownOptions } from '../../model/contracts/node.ts';
+import type { Progress } from '../../model/contracts/progress.ts';
 import { type AgentCaller, type NodeState } from './agent-protocol.ts';
 import { requireBuildSocket } from './build-relay.ts';
 import type { ClusterContainer } from './cluster-container.ts';
@@ -24,19 +24,19 @@ import { ContainerImages } from './container-images.ts';
 import { DockerDriver } from './docker-driver.ts';
 import type { EngineFacts } from './engine.ts';
 import { isUserService } from './host-checks.ts';
-import { outliveLogout } from '../../../host/lingering.ts';
-import { withServer } from '../../../host/admin-kubeconfig.ts';
-import { saveConnection } from '../../../host/connection.ts';
+import { outliveLogout } from '../../host/lingering.ts';
+import { withServer } from '../../host/admin-kubeconfig.ts';
+import { saveConnection } from '../../host/connection.ts';
 import {
   settingsWith,
   type ClusterSpec,
   type CompleteSpec,
   clusterSettingsOf,
   specOfNodes,
-} from '../../../cluster-model/settings/cluster-spec.ts';
-import { allClusters } from '../../../cluster-model/contracts/internal-server.ts';
+} from '../../model/settings/cluster-spec.ts';
+import { allClusters } from '../../model/contracts/internal-server.ts';
 import { throwIfInterrupted, type ShutdownResult } from '../../modes/shutdown/shut-down.ts';
-import { reportFullDisk } from '../../../cluster-model/state/disk-full.ts';
+import { reportFullDisk } from '../../model/state/disk-full.ts';
 import type {
   BackendContext,
   ClusterBackend,
@@ -47,12 +47,12 @@ import type {
   Versions,
 } from '../backend.ts';
 import type { EngineObjects } from './engine-objects.ts';
-import { type DriverFeature, requireFeatures } from '../../../cluster-model/contracts/driver-features.ts';
-import type { RemovedImage } from '../../../images/image-manager.ts';
-import type { ListedImage } from '../../../images/list-images.ts';
-import type { LoadedImage } from '../../../images/load-images.ts';
-import type { PrunedImages } from '../../../images/retention/unused-images.ts';
-import { requireMountSources, withoutGoneCas } from '../../../host/host-paths.ts';
+import { type DriverFeature, requireFeatures } from '../../model/contracts/driver-features.ts';
+import type { RemovedImage } from '../../images/image-manager.ts';
+import type { ListedImage } from '../../images/list-images.ts';
+import type { LoadedImage } from '../../images/load-images.ts';
+import type { PrunedImages } from '../../images/retention/unused-images.ts';
+import { requireMountSources, withoutGoneCas } from '../../host/host-paths.ts';
 import { checkNetworkSettings } from '../namespaces/registry-node-files.ts';
 import { syncDirectory } from '../../../base/files/replace-file.ts';
 import { must } from '../../../base/assert.ts';

@@ -3,8 +3,8 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../../cluster.ts';
-import type { ClusterSpec } from '../../../cluster-model/settings/cluster-spec.ts';
-import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
+import type { ClusterSpec } from '../../model/settings/cluster-spec.ts';
+import { completeSpec } from '../../model/settings/resolve.ts';
 import { quietHost } from '../../testing/fake-backend.ts';
 import { openBackend } from '../drivers.ts';
 

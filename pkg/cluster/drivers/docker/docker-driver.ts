@@ -1,13 +1,13 @@
 import type Docker from 'dockerode';
 import { advice, setting } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { allRanges, rangesOf } from '../../../cluster-model/config/address-ranges.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { kindHostname } from '../../../cluster-model/contracts/topology.ts';
-import type { Progress } from '../../../cluster-model/contracts/progress.ts';
-import type { DriverOptions } from '../../../host/driver-options.ts';
-import { hostRoutes } from '../../../host/host-networks.ts';
-import { hostCaBundle } from '../../../images/outbound/host-cas.ts';
+import { allRanges, rangesOf } from '../../model/config/address-ranges.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { kindHostname } from '../../model/contracts/topology.ts';
+import type { Progress } from '../../model/contracts/progress.ts';
+import type { DriverOptions } from '../../host/driver-options.ts';
+import { hostRoutes } from '../../host/host-networks.ts';
+import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, labelFilter } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
@@ -20,7 +20,7 @@ import { imageScript } from './image-recipe.ts';
 import { loginsFile } from './node-files.ts';
 import { ensureNodeImage } from './node-image.ts';
 import { runOnVolume } from './volume.ts';
-import { clusterSettingsOf } from '../../../cluster-model/settings/cluster-spec.ts';
+import { clusterSettingsOf } from '../../model/settings/cluster-spec.ts';
 import type { EngineObjects } from './engine-objects.ts';
 
 export interface DockerDriverOptions extends DriverOptions {

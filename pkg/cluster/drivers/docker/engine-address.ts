@@ -3,10 +3,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerOptions } from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
-import { invokingUser, type Environment } from '../../../host/host-user.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { listDirectory } from '../../../host/proc.ts';
-import { isLoopback } from '../../../images/outbound/host-proxy.ts';
+import { invokingUser, type Environment } from '../../host/host-user.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { listDirectory } from '../../host/proc.ts';
+import { isLoopback } from '../../images/outbound/host-proxy.ts';
 
 /** Where a container engine listens. */
 export interface EngineAddress {

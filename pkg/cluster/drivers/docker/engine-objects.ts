@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
-import type { DownOptions } from '../../../cluster-model/contracts/node.ts';
-import { cacheOf, stateFiles } from '../../../cluster-model/state/layout.ts';
+import type { DownOptions } from '../../model/contracts/node.ts';
+import { cacheOf, stateFiles } from '../../model/state/layout.ts';
 import { connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
 import { shortHash, portLabel } from './container-config.ts';
 import { killContainer } from './container-exec.ts';

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
-import type { Environment } from '../../../host/host-user.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { Environment } from '../../host/host-user.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { engineAddresses, type EngineAddress } from './engine-address.ts';
 
 /** The properties in which engines that serve the Docker API differ. */

@@ -1,9 +1,9 @@
 import { advice, setting } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import type { HostCheck } from '../../../host/host-check.ts';
-import type { Environment } from '../../../host/host-user.ts';
-import { logoutCheck } from '../../../host/lingering.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import type { HostCheck } from '../../host/host-check.ts';
+import type { Environment } from '../../host/host-user.ts';
+import { logoutCheck } from '../../host/lingering.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { remoteHostOf, type EngineAddress } from './engine-address.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 

@@ -7,13 +7,13 @@ import { listen } from '../../../base/http/listen.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { until } from '../../../base/testing/until.ts';
-import { connectToApiSocket } from '../../../host-network/forwarding/api-socket.ts';
+import { connectToApiSocket } from '../../network/forwarding/api-socket.ts';
 import { clusterRequestPrefix, HostRelay, type HostOffer } from './host-relay.ts';
 import { Multiplexer } from './multiplexer.ts';
 import { relayToHost } from './relay-to-host.ts';
 import { joinStreams } from '../../../base/join-streams.ts';
 
-jest.mock('../../../host-network/forwarding/pod-routes.ts', () => ({ routeTo: () => Promise.resolve() }));
+jest.mock('../../network/forwarding/pod-routes.ts', () => ({ routeTo: () => Promise.resolve() }));
 
 const cleanUps: (() => unknown)[] = [];
 afterEach(() => Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp())));

@@ -7,9 +7,9 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { onAbort } from '../../../base/signals.ts';
 import { splice } from '../../../base/splice.ts';
-import { loopbackAddresses } from '../../../host-network/forwarding/forward-loopback.ts';
+import { loopbackAddresses } from '../../network/forwarding/forward-loopback.ts';
 import { Multiplexer } from './multiplexer.ts';
-import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
+import type { Target } from '../../network/forwarding/forward-plan.ts';
 import { relayStream } from './relay.ts';
 
 const restartMs = 1_000;

@@ -4,8 +4,8 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import manifest from '../../../../package.json' with { type: 'json' };
 import { formerImageTag } from '../../../base/kubernetes-version.ts';
-import type { Installation } from '../../../host/package-directory.ts';
-import { bundleRelease } from '../../../rootfs/bundle-files.ts';
+import type { Installation } from '../../host/package-directory.ts';
+import { bundleRelease } from '../../rootfs/bundle-files.ts';
 
 /** The image that was built last. No public registry can serve this name. */
 export const localImage = 'localhost/coxswain:latest';

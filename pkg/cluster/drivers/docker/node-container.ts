@@ -1,6 +1,6 @@
 import type { HostConfig } from 'dockerode';
 import type { EngineFacts } from './engine.ts';
-import { engineHostName } from '../../../cluster-model/contracts/topology.ts';
+import { engineHostName } from '../../model/contracts/topology.ts';
 
 /**
  * The permissions that a node's container needs for its own mounts, cgroups and iptables, and that its pods may ask

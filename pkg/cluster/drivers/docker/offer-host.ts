@@ -4,10 +4,10 @@ import type { Duplex } from 'node:stream';
 import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import { watchPath } from '../../../base/files/watch-path.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
-import { forwarderFiles, stateFiles } from '../../../cluster-model/state/layout.ts';
-import { listLinkedClusters } from '../../../cluster-model/state/linked-clusters.ts';
-import { connectToApiSocket } from '../../../host-network/forwarding/api-socket.ts';
-import { connectFirst } from '../../../host-network/forwarding/forward.ts';
+import { forwarderFiles, stateFiles } from '../../model/state/layout.ts';
+import { listLinkedClusters } from '../../model/state/linked-clusters.ts';
+import { connectToApiSocket } from '../../network/forwarding/api-socket.ts';
+import { connectFirst } from '../../network/forwarding/forward.ts';
 import { HostRelay } from './host-relay.ts';
 import { PortForwarder } from './port-forwarder.ts';
 

@@ -4,14 +4,14 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import type { PortMapping } from '../../../cluster-model/config/port-mappings.ts';
-import { apiPort } from '../../../cluster-model/contracts/topology.ts';
-import { relayReady } from '../../../host-network/forwarding/relay-ports.ts';
-import { mainScript } from '../../../host/built-in-kubectl.ts';
-import { sandboxFiles, sandboxOf } from '../../../cluster-model/state/layout.ts';
+import type { PortMapping } from '../../model/config/port-mappings.ts';
+import { apiPort } from '../../model/contracts/topology.ts';
+import { relayReady } from '../../network/forwarding/relay-ports.ts';
+import { mainScript } from '../../host/built-in-kubectl.ts';
+import { sandboxFiles, sandboxOf } from '../../model/state/layout.ts';
 import { shortHash } from './container-config.ts';
 import { followEngine, hasStatus, unlessMissing } from './engine.ts';
-import { neededLibraryPath } from '../../../host/own-nodejs.ts';
+import { neededLibraryPath } from '../../host/own-nodejs.ts';
 
 /** It has no files, so nothing is pulled. The container runs the host's Node.js. */
 const repo = 'coxswain/empty';

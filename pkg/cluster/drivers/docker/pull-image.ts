@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { invokingUser } from '../../../host/host-user.ts';
-import { hostCredentials } from '../../../images/outbound/host-credentials.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { invokingUser } from '../../host/host-user.ts';
+import { hostCredentials } from '../../images/outbound/host-credentials.ts';
 import { followEngine, unlessMissing, type EngineProgress } from './engine.ts';
 
 /** An official image for amd64 and arm64, in which the node image can be built. */

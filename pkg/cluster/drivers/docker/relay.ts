@@ -2,9 +2,9 @@ import { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { splice } from '../../../base/splice.ts';
-import { Flow, forwardDatagrams } from '../../../host-network/forwarding/forward-datagrams.ts';
-import type { Target } from '../../../host-network/forwarding/forward-plan.ts';
-import { connectFirst, relayConnections } from '../../../host-network/forwarding/forward.ts';
+import { Flow, forwardDatagrams } from '../../network/forwarding/forward-datagrams.ts';
+import type { Target } from '../../network/forwarding/forward-plan.ts';
+import { connectFirst, relayConnections } from '../../network/forwarding/forward.ts';
 import { FrameSplitter } from '../../../transport/frame-splitter.ts';
 import { Multiplexer } from './multiplexer.ts';
 

@@ -6,15 +6,15 @@ import { attempt } from '../../../base/errors.ts';
 import type { ClusterContainer } from './cluster-container.ts';
 import { execCommand } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
-import { checkResult } from '../../../host/run-command.ts';
-import { scriptCommand } from '../../../host/shell-script.ts';
-import { cacheFiles, ownedDirectories } from '../../../cluster-model/state/layout.ts';
-import { cacheParts, contextCopyName } from '../../../builder/build-cache.ts';
-import type { BuildRequest, DirectoryContext, NamedContext } from '../../../builder/build-request.ts';
-import type { BuildTarget } from '../../../builder/build-target.ts';
-import { planCopy, type CopiedFile } from '../../../builder/context-copy.ts';
-import { listContext, unreadableContextError } from '../../../builder/context-files.ts';
-import { withHostLogins } from '../../../builder/registry-logins.ts';
+import { checkResult } from '../../host/run-command.ts';
+import { scriptCommand } from '../../host/shell-script.ts';
+import { cacheFiles, ownedDirectories } from '../../model/state/layout.ts';
+import { cacheParts, contextCopyName } from '../../builder/build-cache.ts';
+import type { BuildRequest, DirectoryContext, NamedContext } from '../../builder/build-request.ts';
+import type { BuildTarget } from '../../builder/build-target.ts';
+import { planCopy, type CopiedFile } from '../../builder/context-copy.ts';
+import { listContext, unreadableContextError } from '../../builder/context-files.ts';
+import { withHostLogins } from '../../builder/registry-logins.ts';
 
 /** Windows has no executable bits, so Docker sets them on all files. */
 function markExecutable(entry: WriteEntry): void {

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import type Docker from 'dockerode';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { clusterDirectory, volumeMount, volumeName } from './container-config.ts';
 import { unlessMissing } from './engine.ts';
 import { hasImage, officialImage, pullImage } from './pull-image.ts';

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { unusableImages } from '../../../images/ctr-tables.ts';
+import { unusableImages } from '../../images/ctr-tables.ts';
 import { encodeFstab, readCgroupLayout, readOnlyCgroupLayout, systemMounts } from './mount-table.ts';
-import { persistentPaths } from '../../../cluster-model/state/node-disk.ts';
+import { persistentPaths } from '../../model/state/node-disk.ts';
 
 let directory = '';
 beforeEach(() => {

@@ -2,23 +2,23 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { NodeRoot } from '../../../systemd/node-root.ts';
-import { prepareServices } from '../../../systemd/units/boot.ts';
-import { serviceUnitText } from '../../../cluster-model/config/service-unit.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
+import { NodeRoot } from '../../../node/systemd/node-root.ts';
+import { prepareServices } from '../../../node/systemd/units/boot.ts';
+import { serviceUnitText } from '../../model/config/service-unit.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { isDualStack, type ClusterRanges } from '../../model/config/address-ranges.ts';
 import {
   gatewayOf,
   hostAddressOf,
   ipv6AddressOf,
   sandboxMtu,
   type NodeService,
-} from '../../../cluster-model/contracts/topology.ts';
-import { currentRootfs } from '../../../host/rootfs.ts';
-import { atimeSpecEdits } from '../../../host/atime-options.ts';
-import { layerStoreOnNode, provideLayerStore } from '../../../images/shared-layers/layer-store.ts';
-import { delegationProblem } from '../../../host/cgroup-support.ts';
-import { lastingScope } from '../../../host/lingering.ts';
+} from '../../model/contracts/topology.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { atimeSpecEdits } from '../../host/atime-options.ts';
+import { layerStoreOnNode, provideLayerStore } from '../../images/shared-layers/layer-store.ts';
+import { delegationProblem } from '../../host/cgroup-support.ts';
+import { lastingScope } from '../../host/lingering.ts';
 import {
   canCreateCgroups,
   cgroupRoot,
@@ -26,8 +26,8 @@ import {
   removeCgroupTree,
   sweepCgroups,
   thawKilled,
-} from '../../../host/cgroups.ts';
-import { requireMountSources } from '../../../host/host-paths.ts';
+} from '../../host/cgroups.ts';
+import { requireMountSources } from '../../host/host-paths.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import {
   encodeFstab,
@@ -40,9 +40,9 @@ import {
   systemMounts,
   type CgroupLayout,
 } from './mount-table.ts';
-import { hostFailure } from '../../../host/namespace-checks.ts';
-import { poll } from '../../../host/poll.ts';
-import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../../host/proc.ts';
+import { hostFailure } from '../../host/namespace-checks.ts';
+import { poll } from '../../host/poll.ts';
+import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../host/proc.ts';
 import {
   bootProcesses,
   continueShells,
@@ -52,18 +52,18 @@ import {
   sandboxHasCgroups,
   sandboxPid,
   type SandboxPaths,
-} from '../../../host/sandbox-process.ts';
-import { Toolbox } from '../../../host/toolbox.ts';
-import { isInUserNamespace, isRoot } from '../../../host/user-namespace.ts';
+} from '../../host/sandbox-process.ts';
+import { Toolbox } from '../../host/toolbox.ts';
+import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
-import { mountsOfNode, isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { mountsOfNode, isAtOrBelow } from '../../model/config/cluster-settings.ts';
 import { isDisposable } from '../../../base/files/disposable-files.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
-import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../../cluster-model/state/layout.ts';
-import { bootFiles, diskDirectories } from '../../../cluster-model/state/node-disk.ts';
-import { packageDirectory } from '../../../host/package-directory.ts';
-import { treeStoreOfCache } from '../../../host/tree-store.ts';
-import { treeStoreOnNode } from '../../../cluster-model/state/tree-reference.ts';
+import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../model/state/layout.ts';
+import { bootFiles, diskDirectories } from '../../model/state/node-disk.ts';
+import { packageDirectory } from '../../host/package-directory.ts';
+import { treeStoreOfCache } from '../../host/tree-store.ts';
+import { treeStoreOnNode } from '../../model/state/tree-reference.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 

@@ -1,12 +1,12 @@
 /** The CNI plugins that Debian has and kind's nodes lack. */
 import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
-import { removePath } from '../../../host/removal.ts';
-import { linkOrCopy } from '../../../images/oci/oci-layout.ts';
-import { addPackages, type RootfsBuild } from '../../../rootfs/build-rootfs.ts';
-import { extraCniPlugins } from '../../../rootfs/unpack-packages.ts';
-import { binFiles } from '../../../cluster-model/state/layout.ts';
-import { isIntact, recordContents } from '../../../cluster-model/state/tree-contents.ts';
+import { removePath } from '../../host/removal.ts';
+import { linkOrCopy } from '../../images/oci/oci-layout.ts';
+import { addPackages, type RootfsBuild } from '../../rootfs/build-rootfs.ts';
+import { extraCniPlugins } from '../../rootfs/unpack-packages.ts';
+import { binFiles } from '../../model/state/layout.ts';
+import { isIntact, recordContents } from '../../model/state/tree-contents.ts';
 import type { SandboxConfig } from './sandbox-config.ts';
 
 const inPackage = 'usr/lib/cni';

@@ -3,7 +3,7 @@ import { connect, type Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
+import { sandboxFiles } from '../../model/state/layout.ts';
 import { dashboardUrl, listenForDashboard } from './dashboard-port.ts';
 
 let directory = '';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server } from 'node:net';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { sandboxFiles } from '../../model/state/layout.ts';
 
 /**
  * Opens a port for the forwarder to inherit. A client that connects earlier would keep this process alive, so it must

@@ -3,7 +3,7 @@ import { sleep } from '../../../base/clock.ts';
 import { runDuringTest, VirtualDependencies } from '../../../base/testing/service-rig.ts';
 import { stub } from '../../../base/testing/stub.ts';
 import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
-import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
+import type { RegistryConfig } from '../../model/state/formats.ts';
 
 const updatePorts = jest.fn<Promise<string[]>, [number[]]>();
 const applyFirewall = jest.fn<Promise<void>, unknown[]>();
@@ -15,11 +15,11 @@ jest.doMock('node:timers/promises', () => ({
   setTimeout: (delayMs: number, value: unknown, options: { signal: AbortSignal }) =>
     sleep(deps.clock, delayMs, options).then(() => value),
 }));
-jest.doMock('../../../host-network/forwarding/forward-loopback.ts', () => ({
+jest.doMock('../../network/forwarding/forward-loopback.ts', () => ({
   LoopbackPorts: jest.fn(() => ({ update: updatePorts })),
 }));
-jest.doMock('../../../host-network/uplink/registry-config.ts', () => ({ readRegistryConfig: () => config }));
-jest.doMock('../../../host-network/uplink/uplink-firewall.ts', () => ({
+jest.doMock('../../network/uplink/registry-config.ts', () => ({ readRegistryConfig: () => config }));
+jest.doMock('../../network/uplink/uplink-firewall.ts', () => ({
   applyFirewall,
   firewallOf: ({ network }: RegistryConfig) => network.hostLoopbackPorts ?? [],
   firewallRules: (ports: number[]) => [hostAddress, ...ports].join(' '),

@@ -4,12 +4,12 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
-import { hostAddressOf } from '../../../cluster-model/contracts/topology.ts';
-import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
-import { LoopbackPorts } from '../../../host-network/forwarding/forward-loopback.ts';
-import { readRegistryConfig } from '../../../host-network/uplink/registry-config.ts';
-import { socketsFromHost } from '../../../host-network/uplink/sandbox-sockets.ts';
-import { applyFirewall, firewallOf, firewallRules } from '../../../host-network/uplink/uplink-firewall.ts';
+import { hostAddressOf } from '../../model/contracts/topology.ts';
+import type { RegistryConfig } from '../../model/state/formats.ts';
+import { LoopbackPorts } from '../../network/forwarding/forward-loopback.ts';
+import { readRegistryConfig } from '../../network/uplink/registry-config.ts';
+import { socketsFromHost } from '../../network/uplink/sandbox-sockets.ts';
+import { applyFirewall, firewallOf, firewallRules } from '../../network/uplink/uplink-firewall.ts';
 
 const checkIntervalMs = 2_000;
 

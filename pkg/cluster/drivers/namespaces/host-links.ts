@@ -1,6 +1,6 @@
 import { walkTree } from '../../../base/files/file-tree.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { hasEntriesUsedAtBoot, isUsedAtBoot } from '../../../cluster-model/state/node-disk.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { hasEntriesUsedAtBoot, isUsedAtBoot } from '../../model/state/node-disk.ts';
 
 /** Throws if a stopped node has a symbolic link where the host is about to write. A pod with a hostPath can make one. */
 export async function rejectHostLinks(disk: string): Promise<void> {

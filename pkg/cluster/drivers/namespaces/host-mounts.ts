@@ -1,8 +1,8 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { shareNode, type HostMount } from '../../../cluster-model/config/cluster-settings.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { sandboxFiles } from '../../../cluster-model/state/layout.ts';
+import { shareNode, type HostMount } from '../../model/config/cluster-settings.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { sandboxFiles } from '../../model/state/layout.ts';
 
 /** A mount at or above one of these would hide what the node needs, or have all nodes write to the same files. */
 const reserved = [

@@ -1,10 +1,10 @@
 import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { HostMount } from '../../../cluster-model/config/cluster-settings.ts';
-import { atimeOptions } from '../../../host/atime-options.ts';
-import { cgroupRoot, isUnified } from '../../../host/cgroups.ts';
-import { listDirectory } from '../../../host/proc.ts';
-import { diskOverlays, plainDirectories, type DiskOverlay } from '../../../cluster-model/state/node-disk.ts';
+import type { HostMount } from '../../model/config/cluster-settings.ts';
+import { atimeOptions } from '../../host/atime-options.ts';
+import { cgroupRoot, isUnified } from '../../host/cgroups.ts';
+import { listDirectory } from '../../host/proc.ts';
+import { diskOverlays, plainDirectories, type DiskOverlay } from '../../model/state/node-disk.ts';
 
 /** One line of an fstab. */
 export type Mount = readonly [source: string, target: string, type: string, options: string];

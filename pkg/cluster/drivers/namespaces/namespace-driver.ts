@@ -1,25 +1,19 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
-import { isDualStack, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
-import type { HostMount, EngineHost } from '../../../cluster-model/config/cluster-settings.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { Progress } from '../../../cluster-model/contracts/progress.ts';
-import type { DriverOptions } from '../../../host/driver-options.ts';
-import { finishAll } from '../../../host/in-parallel.ts';
-import { outliveLogout } from '../../../host/lingering.ts';
-import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
-import {
-  checkRemovable,
-  removeClusterFiles,
-  removeEmpty,
-  removePath,
-  requireUnmounted,
-} from '../../../host/removal.ts';
-import { claimDirectories } from '../../../host/state-directory.ts';
-import { buildRootfs } from '../../../rootfs/build-rootfs.ts';
-import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../../host/rootfs.ts';
-import { keepSharedCache } from '../../../rootfs/shared-cache.ts';
+import { isDualStack, type ClusterRanges } from '../../model/config/address-ranges.ts';
+import type { HostMount, EngineHost } from '../../model/config/cluster-settings.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { Progress } from '../../model/contracts/progress.ts';
+import type { DriverOptions } from '../../host/driver-options.ts';
+import { finishAll } from '../../host/in-parallel.ts';
+import { outliveLogout } from '../../host/lingering.ts';
+import type { ClusterNode, NodeDriver } from '../../model/contracts/node.ts';
+import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
+import { claimDirectories } from '../../host/state-directory.ts';
+import { buildRootfs } from '../../rootfs/build-rootfs.ts';
+import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
+import { keepSharedCache } from '../../rootfs/shared-cache.ts';
 import {
   gatewayOf,
   hostAddressOf,
@@ -30,32 +24,32 @@ import {
   sharedAddressOf,
   type NodeService,
   type NodeSpec,
-} from '../../../cluster-model/contracts/topology.ts';
-import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
-import { kubeadmRanges } from '../../../cluster-model/state/kubeadm-ranges.ts';
+} from '../../model/contracts/topology.ts';
+import type { CompleteSpec } from '../../model/settings/cluster-spec.ts';
+import { kubeadmRanges } from '../../model/state/kubeadm-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox, type SandboxAddresses, writeStateFile } from './boot.ts';
-import { dockerCriSocket } from '../../../images/node-images/node-runtime.ts';
+import { dockerCriSocket } from '../../images/node-images/node-runtime.ts';
 import { dockerServices, installDocker } from './docker-engine.ts';
-import { requireUsableHost } from '../../../host/namespace-checks.ts';
+import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts } from './host-mounts.ts';
-import { gatewayRegistryPort } from '../../../host-network/uplink/registry-config.ts';
+import { gatewayRegistryPort } from '../../network/uplink/registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
-import { sandboxHasCgroups, sandboxPid, type SandboxPaths, sandboxPathsOf } from '../../../host/sandbox-process.ts';
+import { sandboxHasCgroups, sandboxPid, type SandboxPaths, sandboxPathsOf } from '../../host/sandbox-process.ts';
 import { containerd, prepareBoot, replaceService } from './services.ts';
-import { isRoot } from '../../../host/user-namespace.ts';
-import { adminFile, externalAdminFile, singleNodeService } from '../../../cluster-model/config/quick-node.ts';
-import { sandboxFiles, cacheOf, nodeDirectory } from '../../../cluster-model/state/layout.ts';
+import { isRoot } from '../../host/user-namespace.ts';
+import { adminFile, externalAdminFile, singleNodeService } from '../../model/config/quick-node.ts';
+import { sandboxFiles, cacheOf, nodeDirectory } from '../../model/state/layout.ts';
 import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
-import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
+import { pathOnDisk } from '../../model/state/node-disk.ts';
 import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
-import { updateTunnel } from '../../../host-network/tunnel/tunnel.ts';
-import { treeStoreOfCache, verifyTrees, verifyTreesIfDue } from '../../../host/tree-store.ts';
-import { nodeContainerdRoots } from '../../../images/shared-layers/layer-store.ts';
-import { lostLayers } from '../../../images/shared-layers/lost-layers.ts';
-import { lostReferences } from '../../../rootfs/build-references.ts';
+import { updateTunnel } from '../../network/tunnel/tunnel.ts';
+import { treeStoreOfCache, verifyTrees, verifyTreesIfDue } from '../../host/tree-store.ts';
+import { nodeContainerdRoots } from '../../images/shared-layers/layer-store.ts';
+import { lostLayers } from '../../images/shared-layers/lost-layers.ts';
+import { lostReferences } from '../../rootfs/build-references.ts';
 
 export interface NamespaceDriverOptions extends DriverOptions {
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */

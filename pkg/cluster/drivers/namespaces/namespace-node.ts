@@ -6,29 +6,24 @@ import path from 'node:path';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
-import { builtInServices } from '../../../systemd/units/names.ts';
-import { isDualStack, rangesOf, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
-import { ClusterError, notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { CommandOptions, CommandResult, ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { writeFileCommand } from '../../../host/remote-node.ts';
-import { checkResult, exitCodeOf, runCommand } from '../../../host/run-command.ts';
-import {
-  hostnameOfNode,
-  ipv6AddressOf,
-  type NodeService,
-  type NodeSpec,
-} from '../../../cluster-model/contracts/topology.ts';
+import { builtInServices } from '../../../node/systemd/units/names.ts';
+import { isDualStack, rangesOf, type ClusterRanges } from '../../model/config/address-ranges.ts';
+import { ClusterError, notRunningError } from '../../model/contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../model/contracts/node.ts';
+import { writeFileCommand } from '../../host/remote-node.ts';
+import { checkResult, exitCodeOf, runCommand } from '../../host/run-command.ts';
+import { hostnameOfNode, ipv6AddressOf, type NodeService, type NodeSpec } from '../../model/contracts/topology.ts';
 import { bootNode, killNode } from './boot.ts';
 import { isNodePaused, pauseNode, resumeNode } from './pause-node.ts';
-import { delegatedScope, isBelowUserManager, lacksCpuController } from '../../../host/cgroup-support.ts';
-import { cgroupRoot } from '../../../host/cgroups.ts';
-import { poll } from '../../../host/poll.ts';
-import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
-import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
-import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../../host/user-namespace.ts';
-import { nodeDirectory } from '../../../cluster-model/state/layout.ts';
-import { bootFiles } from '../../../cluster-model/state/node-disk.ts';
-import { inheritOnly } from '../../../host/cluster-environment.ts';
+import { delegatedScope, isBelowUserManager, lacksCpuController } from '../../host/cgroup-support.ts';
+import { cgroupRoot } from '../../host/cgroups.ts';
+import { poll } from '../../host/poll.ts';
+import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
+import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
+import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../host/user-namespace.ts';
+import { nodeDirectory } from '../../model/state/layout.ts';
+import { bootFiles } from '../../model/state/node-disk.ts';
+import { inheritOnly } from '../../host/cluster-environment.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';

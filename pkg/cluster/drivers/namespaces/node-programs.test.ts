@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { removeClusterFiles } from '../../../host/removal.ts';
-import { sandboxPathsOf } from '../../../host/sandbox-process.ts';
+import { removeClusterFiles } from '../../host/removal.ts';
+import { sandboxPathsOf } from '../../host/sandbox-process.ts';
 import { installScripts } from './node-programs.ts';
 
 test('the scripts of an interrupted installation are removed with the cluster', async () => {

@@ -5,14 +5,14 @@ import path from 'node:path';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { temporaryName } from '../../../base/files/replace-file.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { linkTree } from '../../../host/link-tree.ts';
-import { removePath } from '../../../host/removal.ts';
-import type { SandboxPaths } from '../../../host/sandbox-process.ts';
-import { linkOrCopy } from '../../../images/oci/oci-layout.ts';
-import { provideNodeCommands } from '../../../rootfs/bundle-files.ts';
-import { binFiles, bundleCommands, markerTool, toolCommands } from '../../../cluster-model/state/layout.ts';
-import { hasText } from '../../../cluster-model/state/stored-file.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { linkTree } from '../../host/link-tree.ts';
+import { removePath } from '../../host/removal.ts';
+import type { SandboxPaths } from '../../host/sandbox-process.ts';
+import { linkOrCopy } from '../../images/oci/oci-layout.ts';
+import { provideNodeCommands } from '../../rootfs/bundle-files.ts';
+import { binFiles, bundleCommands, markerTool, toolCommands } from '../../model/state/layout.ts';
+import { hasText } from '../../model/state/stored-file.ts';
 import { startScript } from './start-script.ts';
 
 /**

@@ -1,14 +1,14 @@
-import type { NodeSpec } from '../../../cluster-model/contracts/topology.ts';
-import { ImageStore } from '../../../images/node-images/image-store.ts';
-import { nodeTemplates, type TemplateOptions } from '../../../images/node-images/node-template.ts';
-import { isSeeded, markUnseeded, seedImages } from '../../../images/node-images/seed-images.ts';
-import { restoreLostLayers } from '../../../images/shared-layers/lost-layers.ts';
-import { treeStoreOfCache } from '../../../host/tree-store.ts';
-import { clusterBlobStores, imagePlaces } from '../../../images/store/cluster-images.ts';
-import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../../cluster-model/state/layout.ts';
-import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
+import type { NodeSpec } from '../../model/contracts/topology.ts';
+import { ImageStore } from '../../images/node-images/image-store.ts';
+import { nodeTemplates, type TemplateOptions } from '../../images/node-images/node-template.ts';
+import { isSeeded, markUnseeded, seedImages } from '../../images/node-images/seed-images.ts';
+import { restoreLostLayers } from '../../images/shared-layers/lost-layers.ts';
+import { treeStoreOfCache } from '../../host/tree-store.ts';
+import { clusterBlobStores, imagePlaces } from '../../images/store/cluster-images.ts';
+import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../model/state/layout.ts';
+import { pathOnDisk } from '../../model/state/node-disk.ts';
 import { dockerImageStore, seedDocker } from './docker-engine.ts';
-import { runningRuntimes } from '../../../host-network/uplink/image-host.ts';
+import { runningRuntimes } from '../../network/uplink/image-host.ts';
 import type { SandboxConfig } from './sandbox-config.ts';
 
 /** Gives the container runtime of a stopped node its first images. Does nothing if the node has them. */

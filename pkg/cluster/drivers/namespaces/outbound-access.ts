@@ -1,14 +1,14 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, realpathSync } from 'node:fs';
 import { advice, setting } from '../../../base/advice.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { sandboxMtu } from '../../../cluster-model/contracts/topology.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { sandboxMtu } from '../../model/contracts/topology.ts';
 import { writeStateFile } from './boot.ts';
-import { addToSandboxCgroup } from '../../../host/cgroups.ts';
-import { lastingCommand } from '../../../host/lingering.ts';
-import { readValue } from '../../../host/proc.ts';
-import { sandboxCgroup } from '../../../host/sandbox-process.ts';
-import { toolboxFor } from '../../../host/toolbox.ts';
+import { addToSandboxCgroup } from '../../host/cgroups.ts';
+import { lastingCommand } from '../../host/lingering.ts';
+import { readValue } from '../../host/proc.ts';
+import { sandboxCgroup } from '../../host/sandbox-process.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
 import { releaseHostMounts } from './release-mounts.ts';
 import {
   applyFirewall,
@@ -16,9 +16,9 @@ import {
   runInSandboxNetwork,
   uplinkNetwork,
   type UplinkFirewall,
-} from '../../../host-network/uplink/uplink-firewall.ts';
-import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
-import { inheritOnly } from '../../../host/cluster-environment.ts';
+} from '../../network/uplink/uplink-firewall.ts';
+import { sandboxFiles, sandboxLog } from '../../model/state/layout.ts';
+import { inheritOnly } from '../../host/cluster-environment.ts';
 
 const startTimeoutMs = 20_000;
 const resolverFile = '/etc/resolv.conf';

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { must } from '../../../base/assert.ts';
-import { freezeCgroup, freezerOf, thawCgroup, waitUntilPaused } from '../../../host/cgroups.ts';
-import { childPids, signalProcess } from '../../../host/proc.ts';
-import { enclosingCgroup, hostPidOfNode, sandboxCgroup } from '../../../host/sandbox-process.ts';
+import { freezeCgroup, freezerOf, thawCgroup, waitUntilPaused } from '../../host/cgroups.ts';
+import { childPids, signalProcess } from '../../host/proc.ts';
+import { enclosingCgroup, hostPidOfNode, sandboxCgroup } from '../../host/sandbox-process.ts';
 import { writeStateFile } from './boot.ts';
 import { stopDescendants } from '../../saved/pause-sandbox.ts';
 

@@ -3,28 +3,28 @@ import path from 'node:path';
 import { advice, setting } from '../../../base/advice.ts';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
-import { allRanges } from '../../../cluster-model/config/address-ranges.ts';
-import { cacheLimit } from '../../../cluster-model/config/cache-limits.ts';
-import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../../cluster-model/contracts/topology.ts';
-import { removeEmpty } from '../../../host/removal.ts';
-import { uplinkNetwork } from '../../../host-network/uplink/uplink-firewall.ts';
-import { hostSearchDomains } from '../../../host-network/uplink/uplink-resolver.ts';
-import type { NetworkSettings } from '../../../cluster-model/config/cluster-settings.ts';
-import { nodeImageSettings, nodeImageSettingsFile } from '../../../images/store/built-in-images.ts';
-import { hostCaBundle } from '../../../images/outbound/host-cas.ts';
-import { proxyVariables, serviceDomains } from '../../../images/outbound/host-proxy.ts';
-import { hostsFiles, mirrorApi, type HostsOptions } from '../../../images/outbound/hosts-files.ts';
-import { loginAdvice, loginAdviceFile } from '../../../images/outbound/node-logins.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { allRanges } from '../../model/config/address-ranges.ts';
+import { cacheLimit } from '../../model/config/cache-limits.ts';
+import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../model/contracts/topology.ts';
+import { removeEmpty } from '../../host/removal.ts';
+import { uplinkNetwork } from '../../network/uplink/uplink-firewall.ts';
+import { hostSearchDomains } from '../../network/uplink/uplink-resolver.ts';
+import type { NetworkSettings } from '../../model/config/cluster-settings.ts';
+import { nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
+import { hostCaBundle } from '../../images/outbound/host-cas.ts';
+import { proxyVariables, serviceDomains } from '../../images/outbound/host-proxy.ts';
+import { hostsFiles, mirrorApi, type HostsOptions } from '../../images/outbound/hosts-files.ts';
+import { loginAdvice, loginAdviceFile } from '../../images/outbound/node-logins.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import {
   gatewayRegistryPort,
   isOnLoopback,
   mirrorsForNodes,
   proxiedRegistry,
   pullsFromOutside,
-} from '../../../host-network/uplink/registry-config.ts';
-import { keyHeader } from '../../../images/registry/layout-registry.ts';
-import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
+} from '../../network/uplink/registry-config.ts';
+import { keyHeader } from '../../images/registry/layout-registry.ts';
+import type { RegistryConfig } from '../../model/state/formats.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
 const proxyFile = 'coxswain/proxy.env';

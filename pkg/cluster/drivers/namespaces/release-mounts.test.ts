@@ -1,4 +1,4 @@
-import { parseMountPoints } from '../../../host/mount-points.ts';
+import { parseMountPoints } from '../../host/mount-points.ts';
 import { unneededMounts } from './release-mounts.ts';
 
 /** Each row is a device, a mount point and the optional fields of mountinfo. */

@@ -1,12 +1,12 @@
 import { existsSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { mountPoints, type MountPoint } from '../../../host/mount-points.ts';
-import { currentRootfs } from '../../../host/rootfs.ts';
-import { runCommand } from '../../../host/run-command.ts';
+import { mountPoints, type MountPoint } from '../../host/mount-points.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { runCommand } from '../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
-import { Toolbox } from '../../../host/toolbox.ts';
-import { cacheFiles, cacheOf, binOf } from '../../../cluster-model/state/layout.ts';
-import { isAtOrBelow } from '../../../cluster-model/config/cluster-settings.ts';
+import { Toolbox } from '../../host/toolbox.ts';
+import { cacheFiles, cacheOf, binOf } from '../../model/state/layout.ts';
+import { isAtOrBelow } from '../../model/config/cluster-settings.ts';
 
 const systemDirectories = ['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/usr'];
 /** Where the toolbox has the host's root directory. */

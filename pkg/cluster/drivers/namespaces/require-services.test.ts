@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
+import { sandboxFiles, sandboxLog } from '../../model/state/layout.ts';
 import { requireServices } from './require-services.ts';
 
 const failedAttempt = (text: string): string => `${text}\nrestart: the process exited with code 9\n`;

@@ -1,9 +1,9 @@
 /** Fails a start if a process that connects the cluster to its host has exited. */
 import { statSync } from 'node:fs';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
-import { poll } from '../../../host/poll.ts';
-import { readValue } from '../../../host/proc.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { sandboxFiles, sandboxLog } from '../../model/state/layout.ts';
+import { poll } from '../../host/poll.ts';
+import { readValue } from '../../host/proc.ts';
 import type { SandboxNetwork } from './sandbox-network.ts';
 
 const startMsMax = 60_000;

@@ -1,9 +1,9 @@
-import { rangesOf, type ClusterRanges } from '../../../cluster-model/config/address-ranges.ts';
-import type { ClusterSettings } from '../../../cluster-model/config/cluster-settings.ts';
-import { addressOfNode, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
-import { clusterSettingsOf, type CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
-import { quickFlags } from '../../../cluster-model/settings/quick-flags.ts';
-import { plannedNodes } from '../../../cluster-model/settings/resolve.ts';
+import { rangesOf, type ClusterRanges } from '../../model/config/address-ranges.ts';
+import type { ClusterSettings } from '../../model/config/cluster-settings.ts';
+import { addressOfNode, type NodeSpec } from '../../model/contracts/topology.ts';
+import { clusterSettingsOf, type CompleteSpec } from '../../model/settings/cluster-spec.ts';
+import { quickFlags } from '../../model/settings/quick-flags.ts';
+import { plannedNodes } from '../../model/settings/resolve.ts';
 
 /** The input of the namespaces driver. */
 export interface SandboxConfig extends ClusterSettings {

@@ -8,30 +8,30 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { responseTo } from '../../../base/http/client-response.ts';
-import type { NetworkSettings, EngineHost } from '../../../cluster-model/config/cluster-settings.ts';
-import { ClusterError, notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ForwardedPort } from '../../../cluster-model/contracts/node.ts';
-import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../../cluster-model/contracts/topology.ts';
-import { tunFix, tunProblem } from '../../../host/namespace-checks.ts';
-import { signalProcess } from '../../../host/proc.ts';
-import { poll } from '../../../host/poll.ts';
-import { keyHeader } from '../../../images/registry/layout-registry.ts';
+import type { NetworkSettings, EngineHost } from '../../model/config/cluster-settings.ts';
+import { ClusterError, notRunningError } from '../../model/contracts/cluster-error.ts';
+import type { ForwardedPort } from '../../model/contracts/node.ts';
+import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../model/contracts/topology.ts';
+import { tunFix, tunProblem } from '../../host/namespace-checks.ts';
+import { signalProcess } from '../../host/proc.ts';
+import { poll } from '../../host/poll.ts';
+import { keyHeader } from '../../images/registry/layout-registry.ts';
 import type { SandboxAddresses } from './boot.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
-import { firewallOf } from '../../../host-network/uplink/uplink-firewall.ts';
-import { sandboxPid, uplinkPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
+import { firewallOf } from '../../network/uplink/uplink-firewall.ts';
+import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { dashboardUrl, listenForDashboard, listenForForwarder } from './dashboard-port.ts';
 import {
   needsUplink,
   readRegistryConfig,
   reloadPortsPath,
   uplinkSocket,
-} from '../../../host-network/uplink/registry-config.ts';
+} from '../../network/uplink/registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
-import type { RegistryConfig } from '../../../cluster-model/state/formats.ts';
-import { sandboxFiles, sandboxLog } from '../../../cluster-model/state/layout.ts';
+import type { RegistryConfig } from '../../model/state/formats.ts';
+import { sandboxFiles, sandboxLog } from '../../model/state/layout.ts';
 import { advice, coxswain } from '../../../base/advice.ts';
 
 /** The properties of a cluster that its network depends on. */

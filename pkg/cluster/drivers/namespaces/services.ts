@@ -3,17 +3,17 @@ import path from 'node:path';
 import { isDisposable } from '../../../base/files/disposable-files.ts';
 import { makeReadableDirectory } from '../../../base/files/readable-directory.ts';
 import { writeStateFile } from './boot.ts';
-import { containerdConfig } from '../../../cluster-model/config/containerd-config.ts';
-import { keepalivedConfig } from '../../../cluster-model/config/keepalived-config.ts';
-import { rootlessKubeletFlags } from '../../../cluster-model/config/rootless-kubelet.ts';
-import { serviceUnitText } from '../../../cluster-model/config/service-unit.ts';
+import { containerdConfig } from '../../model/config/containerd-config.ts';
+import { keepalivedConfig } from '../../model/config/keepalived-config.ts';
+import { rootlessKubeletFlags } from '../../model/config/rootless-kubelet.ts';
+import { serviceUnitText } from '../../model/config/service-unit.ts';
 import { rejectHostLinks } from './host-links.ts';
-import { isControlPlane, type NodeService, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
-import { isInUserNamespace, isRoot } from '../../../host/user-namespace.ts';
-import { generatedUnitPath } from '../../../systemd/units/install.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { checkResult } from '../../../host/run-command.ts';
-import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
+import { isControlPlane, type NodeService, type NodeSpec } from '../../model/contracts/topology.ts';
+import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
+import { generatedUnitPath } from '../../../node/systemd/units/install.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { checkResult } from '../../host/run-command.ts';
+import { pathOnDisk } from '../../model/state/node-disk.ts';
 
 export const containerd: NodeService = { name: 'containerd' };
 

@@ -2,15 +2,15 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
-import { lastingCommand } from '../../../host/lingering.ts';
-import { currentRootfs } from '../../../host/rootfs.ts';
-import { sandboxPid, type SandboxPaths } from '../../../host/sandbox-process.ts';
-import { standardPath, Toolbox, type Command } from '../../../host/toolbox.ts';
-import { isRoot } from '../../../host/user-namespace.ts';
-import { binFiles, cacheOf, sandboxFiles, sandboxLog, type SandboxLog } from '../../../cluster-model/state/layout.ts';
-import { hostServiceEnvironment, inheritOnly } from '../../../host/cluster-environment.ts';
-import { nodejsCommand } from '../../../host/own-nodejs.ts';
-import type { Environment } from '../../../host/host-user.ts';
+import { lastingCommand } from '../../host/lingering.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
+import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
+import { isRoot } from '../../host/user-namespace.ts';
+import { binFiles, cacheOf, sandboxFiles, sandboxLog, type SandboxLog } from '../../model/state/layout.ts';
+import { hostServiceEnvironment, inheritOnly } from '../../host/cluster-environment.ts';
+import { nodejsCommand } from '../../host/own-nodejs.ts';
+import type { Environment } from '../../host/host-user.ts';
 
 function spawnDetached(
   paths: SandboxPaths,

@@ -1,5 +1,5 @@
-import { findExecutable } from '../../../host/find-executable.ts';
-import type { HostCheck } from '../../../host/host-check.ts';
+import { findExecutable } from '../../host/find-executable.ts';
+import type { HostCheck } from '../../host/host-check.ts';
 
 export const vagrantInstallFix = 'install Vagrant with VirtualBox or libvirt; see "Vagrant" in docs/servers.md';
 

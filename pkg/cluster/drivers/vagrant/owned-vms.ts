@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readlink, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
-import { listDirectory, readValue } from '../../../host/proc.ts';
-import { removePath } from '../../../host/removal.ts';
-import { isCopyOf } from '../../../host/state-directory.ts';
-import { stateFiles } from '../../../cluster-model/state/layout.ts';
+import { listDirectory, readValue } from '../../host/proc.ts';
+import { removePath } from '../../host/removal.ts';
+import { isCopyOf } from '../../host/state-directory.ts';
+import { stateFiles } from '../../model/state/layout.ts';
 
 /** Returns the directory of the Vagrantfile. */
 export const vagrantDirectory = (deployDirectory: string): string => path.join(deployDirectory, '..', 'vagrant');

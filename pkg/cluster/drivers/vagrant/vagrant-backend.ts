@@ -1,14 +1,14 @@
-import { missingFeatureError, type DriverFeature } from '../../../cluster-model/contracts/driver-features.ts';
+import { missingFeatureError, type DriverFeature } from '../../model/contracts/driver-features.ts';
 import { VagrantDriver } from './vagrant-driver.ts';
 import type { BackendContext, ClusterBackend } from '../backend.ts';
 import { kubeadmMode } from '../../modes/kubeadm/kubeadm-mode.ts';
 import { bringUpOptions, finishInterruptedShutdown, versionsOfNodes } from '../start-nodes.ts';
 import { upgradeNodes } from '../../modes/upgrade/upgrade.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { bootNodes, type Bootstrap } from '../../modes/bootstrap.ts';
 import { unrecordedVersion } from '../../../base/kubernetes-version.ts';
 import { must } from '../../../base/assert.ts';
-import { isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import { isControlPlane } from '../../model/contracts/topology.ts';
 import { KubeadmBootstrap } from '../../modes/kubeadm/kubeadm-bootstrap.ts';
 import { shutDown } from '../../modes/shutdown/shut-down.ts';
 

@@ -1,18 +1,18 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { advice, coxswain } from '../../../base/advice.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode, DownOptions, NodeDriver } from '../../../cluster-model/contracts/node.ts';
-import type { DriverOptions } from '../../../host/driver-options.ts';
-import { mustRun, runCommand } from '../../../host/run-command.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode, DownOptions, NodeDriver } from '../../model/contracts/node.ts';
+import type { DriverOptions } from '../../host/driver-options.ts';
+import { mustRun, runCommand } from '../../host/run-command.ts';
 import { VagrantNode } from './vagrant-node.ts';
-import { removeKubeconfig } from '../../../host/removal.ts';
-import { apiPort } from '../../../cluster-model/contracts/topology.ts';
+import { removeKubeconfig } from '../../host/removal.ts';
+import { apiPort } from '../../model/contracts/topology.ts';
 import { vagrantInstallFix } from './host-checks.ts';
 import { OwnedVms, vagrantDirectory } from './owned-vms.ts';
-import { stateFiles, cacheOf } from '../../../cluster-model/state/layout.ts';
-import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
-import { plannedNodes } from '../../../cluster-model/settings/resolve.ts';
+import { stateFiles, cacheOf } from '../../model/state/layout.ts';
+import type { CompleteSpec } from '../../model/settings/cluster-spec.ts';
+import { plannedNodes } from '../../model/settings/resolve.ts';
 
 /** Returns the input of the Vagrantfile. It must define each of the `known` VMs, even if fewer are wanted now. */
 export function vagrantVariables(spec: CompleteSpec, known: readonly string[]): Readonly<Record<string, string>> {

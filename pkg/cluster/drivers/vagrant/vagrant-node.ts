@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { CommandOptions, CommandResult, ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { RemoteNode } from '../../../host/remote-node.ts';
-import { runCommand } from '../../../host/run-command.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../model/contracts/node.ts';
+import { RemoteNode } from '../../host/remote-node.ts';
+import { runCommand } from '../../host/run-command.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 
 export interface VagrantNodeOptions extends Pick<ClusterNode, 'name' | 'ip' | 'isUp'> {

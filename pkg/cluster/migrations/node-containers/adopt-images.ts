@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdir, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { must } from '../../../base/assert.ts';
-import { isControlPlane, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
-import { sandboxFiles, sandboxOf } from '../../../cluster-model/state/layout.ts';
-import { removePath } from '../../../host/removal.ts';
-import { listedImages } from '../../../images/ctr-tables.ts';
-import { withTemporaryContainerd } from '../../../images/node-images/import-images.ts';
-import { BlobStores } from '../../../images/oci/blob-stores.ts';
-import { encodeIndex, imageName, type LayoutImage } from '../../../images/oci/layout-index.ts';
-import { contentStore, imagePlaces } from '../../../images/store/cluster-images.ts';
-import { imagesToSave, isBuiltImage } from '../../saved/node-images.ts';
+import { isControlPlane, type NodeSpec } from '../../model/contracts/topology.ts';
+import { sandboxFiles, sandboxOf } from '../../model/state/layout.ts';
+import { removePath } from '../../host/removal.ts';
+import { listedImages } from '../../images/ctr-tables.ts';
+import { withTemporaryContainerd } from '../../images/node-images/import-images.ts';
+import { BlobStores } from '../../images/oci/blob-stores.ts';
+import { encodeIndex, imageName, type LayoutImage } from '../../images/oci/layout-index.ts';
+import { contentStore, imagePlaces } from '../../images/store/cluster-images.ts';
+import { imagesToSave, isBuiltImage } from '../../images/store/images-to-save.ts';
 import { formerPaths } from './conversion.ts';
 
 /** Gives containerd only the database of a node's copy, because it would collect the blobs that it takes for unused. */

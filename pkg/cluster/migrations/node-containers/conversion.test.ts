@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { pathOnDisk } from '../../../cluster-model/state/node-disk.ts';
+import { pathOnDisk } from '../../model/state/node-disk.ts';
 import { arrangeDisk } from './adopt-nodes.ts';
 import { addedPaths, type FileChange } from './copy-nodes.ts';
 

@@ -1,7 +1,7 @@
 /** What the two halves of a conversion share: copy-nodes.ts on the host, and adopt-nodes.ts in the container. */
 import path from 'node:path';
-import type { NodeSpec } from '../../../cluster-model/contracts/topology.ts';
-import type { ClusterSpec } from '../../../cluster-model/settings/cluster-spec.ts';
+import type { NodeSpec } from '../../model/contracts/topology.ts';
+import type { ClusterSpec } from '../../model/settings/cluster-spec.ts';
 
 export interface Conversion {
   /** The settings of the cluster in the container. */

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { notRunningError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { notRunningError } from '../../model/contracts/cluster-error.ts';
 import { killContainer } from '../../drivers/docker/container-exec.ts';
 import { ContainerNode } from '../../drivers/docker/container-node.ts';
 import { nodeLabel } from '../../drivers/docker/engine-objects.ts';

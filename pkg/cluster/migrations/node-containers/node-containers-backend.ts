@@ -1,8 +1,8 @@
 import { SystemClock } from '../../../base/clock.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { isControlPlane, type NodeSpec } from '../../../cluster-model/contracts/topology.ts';
-import { specOfNodes, withChanges, type CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
-import { withoutGoneCas } from '../../../host/host-paths.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { isControlPlane, type NodeSpec } from '../../model/contracts/topology.ts';
+import { specOfNodes, withChanges, type CompleteSpec } from '../../model/settings/cluster-spec.ts';
+import { withoutGoneCas } from '../../host/host-paths.ts';
 import type { BackendContext, ClusterStatus, StartRequest } from '../../drivers/backend.ts';
 import type { ClusterContainer } from '../../drivers/docker/cluster-container.ts';
 import { labelFilter } from '../../drivers/docker/cluster-engine.ts';

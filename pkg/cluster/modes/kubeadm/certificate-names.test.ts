@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createCa, createCertificate, type KeyPair } from '../../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../../base/pki/certificates.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { addCertificateNames } from './certificate-names.ts';
 

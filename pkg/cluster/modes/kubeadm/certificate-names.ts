@@ -3,7 +3,7 @@ import { advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
 import { formatIp } from '../../../base/ip-address.ts';
 import { detailsOf } from '../../../base/crypto/parse-certificates.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { restartContainers } from './renew-certificates.ts';
 
@@ -29,7 +29,7 @@ export async function addCertificateNames(control: ClusterNode, names: readonly 
   const isOwnIssuer = attempt(() => certificate.verify(createPublicKey(keyPem))) === true;
   if (privateKey === undefined || !isOwnIssuer) return;
 
-  const { certifyKeys } = await import('../../../pki/certificates.ts');
+  const { certifyKeys } = await import('../../../base/pki/certificates.ts');
   const request = {
     commonName: details.subject.commonName,
     organizations: details.subject.organizations,

@@ -1,11 +1,11 @@
 import { formatAdvice } from '../../../base/advice.ts';
 import { ClientError } from '../../../client/client-error.ts';
-import { keepalivedConfig } from '../../../cluster-model/config/keepalived-config.ts';
+import { keepalivedConfig } from '../../model/config/keepalived-config.ts';
 import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, kubeadmConfigFile } from './join-token.ts';
-import { nodeSpecsOf } from '../../../cluster-model/contracts/topology.ts';
+import { nodeSpecsOf } from '../../model/contracts/topology.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
-import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
+import { completeSpec } from '../../model/settings/resolve.ts';
 
 const node = (name: string, isUp = true): FakeNode => Object.assign(new FakeNode(name), { isUp });
 

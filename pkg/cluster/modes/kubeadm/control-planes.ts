@@ -3,12 +3,12 @@ import { must } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import type { BringUpOptions } from '../bootstrap.ts';
 import type { JoinToken } from './join-token.ts';
 import { joinArguments } from './kubeadm-arguments.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { hostnameOfNode, isControlPlane } from '../../model/contracts/topology.ts';
 import type { Node } from '../../../generated/types/core-v1.ts';
 import { hasJoined, kubeadm } from './run-kubeadm.ts';
 

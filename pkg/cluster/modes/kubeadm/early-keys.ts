@@ -3,7 +3,7 @@ import { generateKeyPair } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { promisify } from 'node:util';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 
 /** The keys are generated in libuv's pool of four threads, which file operations need too. */
 const threadsMax = 3;

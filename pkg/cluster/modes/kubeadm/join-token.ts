@@ -6,8 +6,8 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { ignoreCodes } from '../../../client/client-error.ts';
 import type { SecretList } from '../../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../../kubeadm/cluster/tokens.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { mustExec } from '../../readiness/node-commands.ts';
 
 export const kubeadmConfigFile = '/etc/kubernetes/kubeadm-config.yaml';

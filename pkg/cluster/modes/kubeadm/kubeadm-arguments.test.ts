@@ -1,7 +1,7 @@
 import { readDocuments } from '../../../kubeadm/config/read-documents.ts';
 import { initArguments, joinArguments } from './kubeadm-arguments.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { completeSpec } from '../../model/settings/resolve.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { kubeadmConfigFile } from './join-token.ts';
 

@@ -1,16 +1,16 @@
 import { yamlText } from '../../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { gitVersionOf } from '../../../base/kubernetes-version.ts';
-import { rangesOf } from '../../../cluster-model/config/address-ranges.ts';
-import { isAtOrBelow, mountsOfNode } from '../../../cluster-model/config/cluster-settings.ts';
-import { argsOf, type ComponentName } from '../../../cluster-model/config/component-settings.ts';
-import { internalCertificateNames } from '../../../cluster-model/contracts/internal-server.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { sharedDiskDocuments, sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
-import { apiPort, hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
+import { rangesOf } from '../../model/config/address-ranges.ts';
+import { isAtOrBelow, mountsOfNode } from '../../model/config/cluster-settings.ts';
+import { argsOf, type ComponentName } from '../../model/config/component-settings.ts';
+import { internalCertificateNames } from '../../model/contracts/internal-server.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { sharedDiskDocuments, sharedDiskFlags } from '../../model/config/shared-disk.ts';
+import { apiPort, hostnameOfNode } from '../../model/contracts/topology.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
-import { withKubeadmPatches } from '../../../cluster-model/config/kubeadm-patches.ts';
-import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
+import { withKubeadmPatches } from '../../model/config/kubeadm-patches.ts';
+import type { CompleteSpec } from '../../model/settings/cluster-spec.ts';
 
 const apiVersion = 'kubeadm.k8s.io/v1beta4';
 const extraSans = ['127.0.0.1', 'localhost'];

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { createCa } from '../../../pki/certificates.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { createCa } from '../../../base/pki/certificates.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { renewControlPlanes, renewIfExpiring, renewKubelets } from './renew-certificates.ts';
 import { runsOtherBuild, upgradeNode } from '../upgrade/upgrade.ts';

@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
+import type { CommandOptions, CommandResult } from '../../model/contracts/node.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { recoverEtcd } from './recover-etcd.ts';
 

@@ -1,5 +1,5 @@
-import type { CommandResult } from '../../../cluster-model/contracts/node.ts';
-import { Progress } from '../../../cluster-model/contracts/progress.ts';
+import type { CommandResult } from '../../model/contracts/node.ts';
+import { Progress } from '../../model/contracts/progress.ts';
 import { FakeNode, listResult } from '../../testing/fake-node.ts';
 import { removeWorkers } from './remove-workers.ts';
 

@@ -1,11 +1,11 @@
 import type { PersistentVolume, PersistentVolumeList } from '../../../generated/types/core-v1.ts';
-import { adminFile } from '../../../cluster-model/config/quick-node.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import type { Progress } from '../../../cluster-model/contracts/progress.ts';
-import { adminKubectlFlags } from '../../../host/admin-kubeconfig.ts';
+import { adminFile } from '../../model/config/quick-node.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import type { Progress } from '../../model/contracts/progress.ts';
+import { adminKubectlFlags } from '../../host/admin-kubeconfig.ts';
 import { mustExec } from '../../readiness/node-commands.ts';
-import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
+import { hostnameOfNode } from '../../model/contracts/topology.ts';
 
 export interface WorkerRemoval {
   readonly control: ClusterNode;

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { attempt, errorMessage } from '../../../base/errors.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { hasFile, mustExec, readFileIfExists, type NodeCommandOptions } from '../../readiness/node-commands.ts';
-import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
+import { hostnameOfNode } from '../../model/contracts/topology.ts';
 
 /** kubeadm's certificates are valid for a year, and an upgrade renews them. */
 const renewBeforeDays = 30;
@@ -107,7 +107,7 @@ async function renewKubelet(node: ClusterNode, control: ClusterNode, nowMs: numb
   };
   if (expiryMs(authority.certPem) <= nowMs)
     throw new Error(`the cluster's CA, ${pkiDirectory}/ca.crt, has expired too`);
-  const { createCertificate } = await import('../../../pki/certificates.ts');
+  const { createCertificate } = await import('../../../base/pki/certificates.ts');
   const { certPem, keyPem } = await createCertificate(authority, {
     commonName: `system:node:${hostnameOfNode(node)}`,
     organizations: ['system:nodes'],

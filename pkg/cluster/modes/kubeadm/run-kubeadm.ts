@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
-import { argsOf } from '../../../cluster-model/config/component-settings.ts';
+import { argsOf } from '../../model/config/component-settings.ts';
 import type { BringUpOptions } from '../bootstrap.ts';
 import type { JoinToken } from './join-token.ts';
 import { initArguments, joinArguments } from './kubeadm-arguments.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
 import { hasFile, mustExec, type NodeCommandOptions } from '../../readiness/node-commands.ts';
-import type { CompleteSpec } from '../../../cluster-model/settings/cluster-spec.ts';
+import type { CompleteSpec } from '../../model/settings/cluster-spec.ts';
 
 /** Deleting the cluster loses its data, so it is never the first suggestion. */
 export const resumeHint = advice`run ${coxswain('start')} to resume, or ${coxswain('delete')} to delete the cluster`;

@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import { certifyKeys, createCa, createServingChain } from '../../../pki/certificates.ts';
+import { certifyKeys, createCa, createServingChain } from '../../../base/pki/certificates.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { requireForwardedPort, requireNoStaleNodes, tlsServerName } from './user-control-plane.ts';
 

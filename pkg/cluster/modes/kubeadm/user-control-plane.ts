@@ -2,9 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { advice, coxswain } from '../../../base/advice.ts';
 import { attempt } from '../../../base/errors.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { apiPort, hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { apiPort, hostnameOfNode } from '../../model/contracts/topology.ts';
 import { readFileIfExists } from '../../readiness/node-commands.ts';
 
 /**

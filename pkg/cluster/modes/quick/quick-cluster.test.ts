@@ -5,8 +5,8 @@ import { listen } from '../../../base/http/listen.ts';
 import { stub } from '../../../base/testing/stub.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { BootedNodes } from '../bootstrap.ts';
-import { logFile } from '../../../cluster-model/config/quick-node.ts';
-import { Progress } from '../../../cluster-model/contracts/progress.ts';
+import { logFile } from '../../model/config/quick-node.ts';
+import { Progress } from '../../model/contracts/progress.ts';
 import { QuickBootstrap, type QuickOptions } from './quick-cluster.ts';
 
 const directory = temporaryDirectory('quick-');

@@ -8,21 +8,15 @@ import { untilAborted } from '../../../base/signals.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { waitForClusterNodes, writeKubeconfig } from '../../readiness/admin-client.ts';
 import type { BootedNodes, Bootstrap, BringUpOptions } from '../bootstrap.ts';
-import { ClusterError, type ClusterErrorCode } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
-import { adminEntries, loadAdminConfig, withServer } from '../../../host/admin-kubeconfig.ts';
-import { poll } from '../../../host/poll.ts';
+import { ClusterError, type ClusterErrorCode } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../../model/contracts/node.ts';
+import { adminEntries, loadAdminConfig, withServer } from '../../host/admin-kubeconfig.ts';
+import { poll } from '../../host/poll.ts';
 import { WorkloadsNotReadyError } from '../../readiness/wait-for-pods.ts';
-import { apiPort } from '../../../cluster-model/contracts/topology.ts';
-import { ControlClient } from './control-client.ts';
+import { apiPort } from '../../model/contracts/topology.ts';
+import { ControlClient } from '../../host/control-client.ts';
 import { exitReasonFromLog } from '../../readiness/exit-reason.ts';
-import {
-  adminFile,
-  controlSocket,
-  joinFile,
-  externalAdminFile,
-  logFile,
-} from '../../../cluster-model/config/quick-node.ts';
+import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '../../model/config/quick-node.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 
 interface QuickNode extends ClusterNode {

@@ -4,8 +4,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Advice, formatAdvice } from '../../../base/advice.ts';
 import { VirtualClock } from '../../../base/clock.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import type { CommandOptions, CommandResult } from '../../../cluster-model/contracts/node.ts';
-import { Progress } from '../../../cluster-model/contracts/progress.ts';
+import type { CommandOptions, CommandResult } from '../../model/contracts/node.ts';
+import { Progress } from '../../model/contracts/progress.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { isHalfStopped, shutDown, shutDownFirst, type ShutdownOptions } from './shut-down.ts';
 

@@ -2,13 +2,13 @@ import { rm, writeFile } from 'node:fs/promises';
 import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../../../cluster-model/contracts/node.ts';
-import { isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../../model/contracts/node.ts';
+import { isControlPlane } from '../../model/contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
-import { isFullDisk } from '../../../cluster-model/state/disk-full.ts';
-import { transientFiles } from '../../../cluster-model/state/layout.ts';
+import { isFullDisk } from '../../model/state/disk-full.ts';
+import { transientFiles } from '../../model/state/layout.ts';
 
 export interface ShutdownHost {
   /** Prints a line for the user. */

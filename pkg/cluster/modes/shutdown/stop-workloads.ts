@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap.ts';
-import { checkResult } from '../../../host/run-command.ts';
-import type { ClusterNode, CommandOptions } from '../../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
-import { graceSecondsMax, parsePodReport } from './pod-report.ts';
+import { checkResult } from '../../host/run-command.ts';
+import type { ClusterNode, CommandOptions } from '../../model/contracts/node.ts';
+import { hostnameOfNode } from '../../model/contracts/topology.ts';
+import { graceSecondsMax, parsePodReport } from '../../model/contracts/pod-report.ts';
 import { withinTime } from './within-time.ts';
 
 export interface StopWorkloadsOptions extends Pick<BringUpOptions, 'bundle' | 'clock' | 'progress'> {

@@ -1,6 +1,6 @@
-import type { DriverName } from '../../../cluster-model/contracts/driver-features.ts';
-import { Progress } from '../../../cluster-model/contracts/progress.ts';
-import { completeSpec } from '../../../cluster-model/settings/resolve.ts';
+import type { DriverName } from '../../model/contracts/driver-features.ts';
+import { Progress } from '../../model/contracts/progress.ts';
+import { completeSpec } from '../../model/settings/resolve.ts';
 import { FakeNode } from '../../testing/fake-node.ts';
 import { changeKubeadmVersion, type VersionChange, remainingSteps } from './change-version.ts';
 

@@ -5,19 +5,19 @@ import { emulatedVersionIn } from '../../../base/flags/emulated-version-flag.ts'
 import { gitVersionOf, isAtLeast, versionSteps, type KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { checkDowngrade } from '../../../client/check-downgrade.ts';
-import { ClusterError } from '../../../cluster-model/contracts/cluster-error.ts';
-import { argsOf, componentNames, gateFlagsOfPatches } from '../../../cluster-model/config/component-settings.ts';
-import { sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { argsOf, componentNames, gateFlagsOfPatches } from '../../model/config/component-settings.ts';
+import { sharedDiskFlags } from '../../model/config/shared-disk.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
 import { QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
-import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import { hostnameOfNode, isControlPlane } from '../../model/contracts/topology.ts';
 import { connectAdmin, waitForClusterNodes } from '../../readiness/admin-client.ts';
 import { installsPodNetwork, type BringUpOptions, bootNodes, rerunBootstrap } from '../bootstrap.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { WorkloadsNotReadyError } from '../../readiness/wait-for-pods.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
-import { driverTraits } from '../../../cluster-model/contracts/driver-features.ts';
+import { driverTraits } from '../../model/contracts/driver-features.ts';
 
 export interface VersionChange {
   readonly from: KubernetesVersion;

@@ -1,14 +1,14 @@
 import { advice, coxswain } from '../../../base/advice.ts';
-import type { KubeadmPatch } from '../../../cluster-model/config/component-settings.ts';
-import { sharedDiskFlags } from '../../../cluster-model/config/shared-disk.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { hostnameOfNode, isControlPlane } from '../../../cluster-model/contracts/topology.ts';
+import type { KubeadmPatch } from '../../model/config/component-settings.ts';
+import { sharedDiskFlags } from '../../model/config/shared-disk.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { hostnameOfNode, isControlPlane } from '../../model/contracts/topology.ts';
 import { connectAdmin, waitForClusterNodes } from '../../readiness/admin-client.ts';
 import { waitForAddOnRollouts } from '../../readiness/wait-for-add-ons.ts';
 import { type BringUpOptions, installsPodNetwork } from '../bootstrap.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
-import { bundleRelease } from '../../../rootfs/bundle-files.ts';
+import { bundleRelease } from '../../rootfs/bundle-files.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 export const resumeUpgrade = advice`fix the error above and run ${coxswain('upgrade')} again; the upgrade resumes`;

@@ -3,9 +3,9 @@ import type { Pod, PodList } from '../../../generated/types/core-v1.ts';
 import { connectAdmin, createApiPoller } from '../../readiness/admin-client.ts';
 import type { BringUpOptions } from '../bootstrap.ts';
 import type { ApiPoller } from '../../readiness/wait-for-nodes.ts';
-import type { ClusterNode } from '../../../cluster-model/contracts/node.ts';
-import { hostnameOfNode } from '../../../cluster-model/contracts/topology.ts';
-import { poll } from '../../../host/poll.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+import { hostnameOfNode } from '../../model/contracts/topology.ts';
+import { poll } from '../../host/poll.ts';
 
 /** Whether the API server reaches a kubelet, and that knows its running pods, as "kubectl exec" requires. */
 export async function servesPods(ask: ApiPoller, node: string): Promise<boolean> {

@@ -9,7 +9,7 @@ import {
   serviceAccounts,
   validatingAdmissionPolicies,
 } from '../../../client/resources.ts';
-import { createSigningRequest } from '../../../pki/signing-requests.ts';
+import { createSigningRequest } from '../../../base/pki/signing-requests.ts';
 import { signers } from '../../csr/recognize.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';

@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { defaultFeatures } from '../../../api/testing/default-features.ts';
-import { createCa } from '../../../pki/certificates.ts';
+import { createCa } from '../../../base/pki/certificates.ts';
 import { signers } from '../../csr/recognize.ts';
 import { defaultOptions } from '../../default-options.ts';
 import type { ControllerOptions } from '../../registry.ts';

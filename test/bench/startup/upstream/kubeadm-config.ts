@@ -1,8 +1,8 @@
 /** kubeadm's configuration, with the settings that kind uses. */
 import { yamlText } from '../../../../pkg/api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
-import type { ClusterNode } from '../../../../pkg/cluster-model/contracts/node.ts';
-import { apiPort } from '../../../../pkg/cluster-model/contracts/topology.ts';
+import type { ClusterNode } from '../../../../pkg/cluster/model/contracts/node.ts';
+import { apiPort } from '../../../../pkg/cluster/model/contracts/topology.ts';
 import { upstreamTags } from './programs.ts';
 
 export const podSubnet = '10.244.0.0/16';

@@ -1,7 +1,7 @@
 /** Stands in for kindnet. The nodes get their routes and CNI configuration directly, so no pod has to start first. */
 import { cniConfig } from '../../../../pkg/addons/pod-network/cni-config.ts';
-import type { ClusterNode } from '../../../../pkg/cluster-model/contracts/node.ts';
-import { checkResult } from '../../../../pkg/host/run-command.ts';
+import type { ClusterNode } from '../../../../pkg/cluster/model/contracts/node.ts';
+import { checkResult } from '../../../../pkg/cluster/host/run-command.ts';
 import { podSubnet } from './kubeadm-config.ts';
 
 const mtu = 1500;

@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
-import { removePath } from '../../../../pkg/host/removal.ts';
-import { mustRun } from '../../../../pkg/host/run-command.ts';
-import { Layer } from '../../../../pkg/images/oci/layer.ts';
-import { imageName } from '../../../../pkg/images/oci/layout-index.ts';
-import { OciLayout } from '../../../../pkg/images/oci/oci-layout.ts';
-import { baseLayerFile } from '../../../../pkg/rootfs/component-images.ts';
-import { pathVariable } from '../../../../pkg/rootfs/image-build.ts';
-import { cacheFiles } from '../../../../pkg/cluster-model/state/layout.ts';
+import { removePath } from '../../../../pkg/cluster/host/removal.ts';
+import { mustRun } from '../../../../pkg/cluster/host/run-command.ts';
+import { Layer } from '../../../../pkg/cluster/images/oci/layer.ts';
+import { imageName } from '../../../../pkg/cluster/images/oci/layout-index.ts';
+import { OciLayout } from '../../../../pkg/cluster/images/oci/oci-layout.ts';
+import { baseLayerFile } from '../../../../pkg/cluster/rootfs/component-images.ts';
+import { pathVariable } from '../../../../pkg/cluster/rootfs/image-build.ts';
+import { cacheFiles } from '../../../../pkg/cluster/model/state/layout.ts';
 import { repository } from '../../../support/checkout.ts';
 
 export const upstreamDirectory = path.join(repository, '.cache/bench-upstream');

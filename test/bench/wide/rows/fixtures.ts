@@ -3,7 +3,7 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import http from 'node:http';
 import https from 'node:https';
 import path from 'node:path';
-import { createServingChain } from '../../../../pkg/pki/certificates.ts';
+import { createServingChain } from '../../../../pkg/base/pki/certificates.ts';
 import type { CoxswainCommand } from '../coxswain-command.ts';
 import { outsideAddress } from '../contracts.ts';
 import { run, untilSuccess, whileRunning } from '../programs.ts';

@@ -1,7 +1,7 @@
 /** The paths of TCP connections and DNS queries. */
 import { access, constants } from 'node:fs/promises';
 import { must } from '../../../../pkg/base/assert.ts';
-import { inParallel } from '../../../../pkg/host/in-parallel.ts';
+import { inParallel } from '../../../../pkg/cluster/host/in-parallel.ts';
 import { outsideAddress } from '../contracts.ts';
 import {
   loadProgram,

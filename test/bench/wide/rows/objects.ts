@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { assert } from '../../../../pkg/base/assert.ts';
 import { configMaps } from '../../../../pkg/client/resources.ts';
-import { inParallel } from '../../../../pkg/host/in-parallel.ts';
+import { inParallel } from '../../../../pkg/cluster/host/in-parallel.ts';
 import { helm, numbers, repeat, run, untilSuccess } from '../programs.ts';
 import type { Rig } from '../rig.ts';
 import { crdGroup, sampleConfigMap, writeCrds } from '../sample-files.ts';

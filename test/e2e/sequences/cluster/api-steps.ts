@@ -1,6 +1,6 @@
 /** Performs the steps that a user would do with kubectl. Each returns when its effect is complete. */
 import { configMaps } from '../../../../pkg/client/resources.ts';
-import { finishAll } from '../../../../pkg/host/in-parallel.ts';
+import { finishAll } from '../../../../pkg/cluster/host/in-parallel.ts';
 import { type Place, placesWrittenBy, type Workload, workloads } from '../model/places.ts';
 import type { ApiStep, Change } from '../model/sequence.ts';
 import { visitorName } from './checks.ts';

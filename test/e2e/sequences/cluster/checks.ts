@@ -5,7 +5,7 @@ import { errorMessage } from '../../../../pkg/base/errors.ts';
 import type { Persisted } from '../../../../pkg/client/resource.ts';
 import { configMaps, nodes, pods } from '../../../../pkg/client/resources.ts';
 import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
-import { finishAll } from '../../../../pkg/host/in-parallel.ts';
+import { finishAll } from '../../../../pkg/cluster/host/in-parallel.ts';
 import { repository } from '../../../support/checkout.ts';
 import type { Model } from '../model/model.ts';
 import { type Place, placesWrittenBy, type Workload, workloads } from '../model/places.ts';

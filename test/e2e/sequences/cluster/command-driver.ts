@@ -4,7 +4,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { must } from '../../../../pkg/base/assert.ts';
-import { checkResult, runCommand } from '../../../../pkg/host/run-command.ts';
+import { checkResult, runCommand } from '../../../../pkg/cluster/host/run-command.ts';
 import type { OrdinaryUser } from '../../../support/ordinary-user.ts';
 import { TestCluster } from '../../../support/test-cluster.ts';
 import { imageArchive } from '../image/image-archive.ts';

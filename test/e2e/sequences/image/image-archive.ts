@@ -1,6 +1,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../../pkg/images/testing/sample-images.ts';
+import {
+  sampleImage,
+  sampleLayer,
+  sampleLayoutFiles,
+  tarOf,
+} from '../../../../pkg/cluster/images/testing/sample-images.ts';
 import { repository } from '../../../support/checkout.ts';
 import { busyboxLayers } from '../../../support/registries/mock-registries.ts';
 import { filesOfImage } from '../model/places.ts';

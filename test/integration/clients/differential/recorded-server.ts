@@ -11,8 +11,8 @@ import { readYaml } from '../../../../pkg/api/yaml/read-yaml.ts';
 import { isJsonObject, type JsonObject } from '../../../../pkg/base/json.ts';
 import { jsonText } from '../../../../pkg/base/json-text.ts';
 import { parseKubeconfig, type TextSource } from '../../../../pkg/client/kubeconfig.ts';
-import { startControlPlane } from '../../../../pkg/embedded/control-plane.ts';
-import { stateOfObjects } from '../../../../pkg/snapshot/state/state-of-objects.ts';
+import { startControlPlane } from '../../../../pkg/libraries/embedded/control-plane.ts';
+import { stateOfObjects } from '../../../../pkg/libraries/saved-state/state-of-objects.ts';
 
 export interface RecordedServer {
   readonly url: string;

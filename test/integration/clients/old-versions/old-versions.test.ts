@@ -6,7 +6,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../../pkg/base/testing/temporary-directory.ts';
-import { privateKeyPem } from '../../../../pkg/pki/keys.ts';
+import { privateKeyPem } from '../../../../pkg/base/pki/keys.ts';
 import { startProcess, stopProcess, type StartedProcess } from '../../../support/control-plane/test-process.ts';
 import { runJava } from '../java.ts';
 import { fetched, run, type Outcome } from '../server.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { startControlPlane } from '../../../../pkg/embedded/control-plane.ts';
+import { startControlPlane } from '../../../../pkg/libraries/embedded/control-plane.ts';
 import { kinds } from '../../../../pkg/generated/schema.ts';
 import { mutateJson } from '../mutate.ts';
 import { recordedObjects } from '../recorded-inputs.ts';

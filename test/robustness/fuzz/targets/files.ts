@@ -12,10 +12,10 @@ import type { FileSystem } from '../../../../pkg/etcd/wal/file-system.ts';
 import { alignedBytes, encodeFrame, headerBytes, type WalRecord } from '../../../../pkg/etcd/wal/frame.ts';
 import { readSegment } from '../../../../pkg/etcd/wal/wal-reader.ts';
 import { replay } from '../../../../pkg/etcd/wal/wal-replay.ts';
-import { listArchive, readMember } from '../../../../pkg/snapshot/archive.ts';
+import { listArchive, readMember } from '../../../../pkg/cluster/saved-files/archive.ts';
 import { plainConf } from '../../../../pkg/etcd/raft/types.ts';
 import { rejection, utf8, type Target } from '../target.ts';
-import { SavedFileError } from '../../../../pkg/snapshot/saved-file-error.ts';
+import { SavedFileError } from '../../../../pkg/cluster/saved-files/saved-file-error.ts';
 
 export function corefile(): Target {
   const transcripts = ['corefile', 'corefile-refused'].map((name) =>

@@ -2,10 +2,10 @@ import { readlinkSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../../../pkg/base/assert.ts';
 import { attempt } from '../../../../pkg/base/errors.ts';
-import { allPids, readValue } from '../../../../pkg/host/proc.ts';
-import { runCommand } from '../../../../pkg/host/run-command.ts';
-import { sandboxPid } from '../../../../pkg/host/sandbox-process.ts';
-import { sandboxOf } from '../../../../pkg/cluster-model/state/layout.ts';
+import { allPids, readValue } from '../../../../pkg/cluster/host/proc.ts';
+import { runCommand } from '../../../../pkg/cluster/host/run-command.ts';
+import { sandboxPid } from '../../../../pkg/cluster/host/sandbox-process.ts';
+import { sandboxOf } from '../../../../pkg/cluster/model/state/layout.ts';
 import { median } from '../../../support/median.ts';
 import type { TestCluster } from '../../../support/test-cluster.ts';
 

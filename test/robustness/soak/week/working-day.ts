@@ -1,8 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { cacheFiles, cacheOf } from '../../../../pkg/cluster-model/state/layout.ts';
-import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../../pkg/images/testing/sample-images.ts';
+import { cacheFiles, cacheOf } from '../../../../pkg/cluster/model/state/layout.ts';
+import {
+  sampleImage,
+  sampleLayer,
+  sampleLayoutFiles,
+  tarOf,
+} from '../../../../pkg/cluster/images/testing/sample-images.ts';
 import { repository } from '../../../support/checkout.ts';
 import type { TestCluster } from '../../../support/test-cluster.ts';
 

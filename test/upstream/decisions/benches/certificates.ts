@@ -3,8 +3,8 @@ import { parseDurationMs } from '../../../../pkg/base/duration.ts';
 import { grantFor } from '../../../../pkg/controller/csr/grant.ts';
 import { validateForSigner } from '../../../../pkg/controller/csr/recognize.ts';
 import type { CertificateSigningRequestSpec } from '../../../../pkg/generated/types/certificates-v1.ts';
-import type { ParsedSigningRequest } from '../../../../pkg/pki/signing-requests.ts';
-import { keyUsageBits, purposesOf } from '../../../../pkg/pki/usages.ts';
+import type { ParsedSigningRequest } from '../../../../pkg/base/pki/signing-requests.ts';
+import { keyUsageBits, purposesOf } from '../../../../pkg/base/pki/usages.ts';
 import { comparison, type Bench, type Parts } from '../comparison.ts';
 
 interface Question extends Pick<CertificateSigningRequestSpec, 'signerName' | 'usages' | 'expirationSeconds'> {

@@ -1,6 +1,6 @@
 import { YamlError } from '../../../../pkg/api/yaml/errors.ts';
 import { isJsonObject } from '../../../../pkg/base/json.ts';
-import { decodeKindFile, isKindFile, patchDocuments } from '../../../../pkg/cluster-model/settings/kind-file.ts';
+import { decodeKindFile, isKindFile, patchDocuments } from '../../../../pkg/cluster/model/settings/kind-file.ts';
 import { nullIfRejected, type Answers } from '../oracle.ts';
 
 export { knownDifferences } from '../yaml/known-differences.ts';

@@ -8,11 +8,11 @@ import type { AlternativeNames } from '../../../../pkg/base/x509/alternative-nam
 import { certificateDetails } from '../../../../pkg/base/x509/certificate-details.ts';
 import { decodePem } from '../../../../pkg/base/x509/pem.ts';
 import { parseRequestPem } from '../../../../pkg/base/x509/request-details.ts';
-import { createCa, signRequest } from '../../../../pkg/pki/certificates.ts';
-import { requestSignatureError } from '../../../../pkg/pki/keys.ts';
-import { hostMismatch } from '../../../../pkg/pki/server-checks.ts';
-import { publicKeyInfo } from '../../../../pkg/pki/syntax.ts';
-import { chainError } from '../../../../pkg/pki/verify-peer.ts';
+import { createCa, signRequest } from '../../../../pkg/base/pki/certificates.ts';
+import { requestSignatureError } from '../../../../pkg/base/pki/keys.ts';
+import { hostMismatch } from '../../../../pkg/base/pki/server-checks.ts';
+import { publicKeyInfo } from '../../../../pkg/base/pki/syntax.ts';
+import { chainError } from '../../../../pkg/base/pki/verify-peer.ts';
 import type { Answers, KnownDifferences, Program } from '../oracle.ts';
 
 /** The library is part of Go, and Go 1.27 answers differently. Go downloads this version if another is installed. */

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { mustRun } from '../../../../pkg/host/run-command.ts';
+import { mustRun } from '../../../../pkg/cluster/host/run-command.ts';
 import { type Answer, bodyAnswer, type Case, type Cluster } from './case.ts';
 import { callName, clientCalls, execCalls, withNodeName } from './client-calls.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../../base/testing/temporary-directory.ts';
-import { removeClusterFiles } from '../../../../host/removal.ts';
+import { removeClusterFiles } from '../../../host/removal.ts';
 import { discardBuildEngine } from '../../../migrations/0004-build-engine.ts';
 import { migrationContext } from '../../../testing/migration-context.ts';
 import { cloneCache } from './clone-cache.ts';

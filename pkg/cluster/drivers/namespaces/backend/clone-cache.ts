@@ -1,11 +1,11 @@
 import { realpathSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { removePath } from '../../../../host/removal.ts';
-import { buildEntries } from '../../../../host/rootfs.ts';
-import { pathInToolbox, toolboxFor } from '../../../../host/toolbox.ts';
-import { cacheOf, referenceOnlyNames } from '../../../../cluster-model/state/layout.ts';
-import { referencedEntry } from '../../../../cluster-model/state/tree-reference.ts';
+import { removePath } from '../../../host/removal.ts';
+import { buildEntries } from '../../../host/rootfs.ts';
+import { pathInToolbox, toolboxFor } from '../../../host/toolbox.ts';
+import { cacheOf, referenceOnlyNames } from '../../../model/state/layout.ts';
+import { referencedEntry } from '../../../model/state/tree-reference.ts';
 
 /**
  * Copies a cluster's cache to `target`, which is missing or a symbolic link. It uses hard links unless the target is on

@@ -1,20 +1,20 @@
 import { advice, coxswain } from '../../../../base/advice.ts';
 import { must } from '../../../../base/assert.ts';
 import { SystemClock } from '../../../../base/clock.ts';
-import { AgentClient } from '../../../checkpoint/agent/agent-client.ts';
-import { agentSocket } from '../../../checkpoint/agent/protocol.ts';
+import { AgentClient } from '../../../checkpoint/agent-client.ts';
+import { agentSocket } from '../../../checkpoint/agent-protocol.ts';
 import type { CheckpointAction, ClusterAgents } from '../../../checkpoint/contracts.ts';
 import { rollBack } from '../../../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../../../checkpoint/take-checkpoint.ts';
-import { controlSocket } from '../../../../cluster-model/config/quick-node.ts';
-import { ClusterError } from '../../../../cluster-model/contracts/cluster-error.ts';
-import type { Progress } from '../../../../cluster-model/contracts/progress.ts';
-import { hostnameOfNode } from '../../../../cluster-model/contracts/topology.ts';
+import { controlSocket } from '../../../model/config/quick-node.ts';
+import { ClusterError } from '../../../model/contracts/cluster-error.ts';
+import type { Progress } from '../../../model/contracts/progress.ts';
+import { hostnameOfNode } from '../../../model/contracts/topology.ts';
 import type { NamespaceNode } from '../namespace-node.ts';
-import { finishAll } from '../../../../host/in-parallel.ts';
-import { poll } from '../../../../host/poll.ts';
-import { scriptCommand } from '../../../../host/shell-script.ts';
-import { pathExists } from '../../../../cluster-model/state/stored-file.ts';
+import { finishAll } from '../../../host/in-parallel.ts';
+import { poll } from '../../../host/poll.ts';
+import { scriptCommand } from '../../../host/shell-script.ts';
+import { pathExists } from '../../../model/state/stored-file.ts';
 
 const agentLog = '/var/log/checkpoint-agent.log';
 /** The agent's shell creates this file when the agent has exited. */

@@ -1,15 +1,10 @@
 /** Gives the nodes of a cluster in Linux namespaces their disks, before they boot. */
 import { must } from '../../../../base/assert.ts';
-import { copyFlagFiles } from '../../../../host/host-paths.ts';
-import {
-  specOfNodes,
-  specOfRanges,
-  withChanges,
-  type ClusterSpec,
-} from '../../../../cluster-model/settings/cluster-spec.ts';
-import { checkConflicts } from '../../../../cluster-model/settings/setting-conflicts.ts';
+import { copyFlagFiles } from '../../../host/host-paths.ts';
+import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../../../model/settings/cluster-spec.ts';
+import { checkConflicts } from '../../../model/settings/setting-conflicts.ts';
 import { openedManifest, resetDisks } from '../../../saved/open-cluster.ts';
-import { sandboxOf } from '../../../../cluster-model/state/layout.ts';
+import { sandboxOf } from '../../../model/state/layout.ts';
 import { writesToHost, type BackendContext, type StartRequest } from '../../backend.ts';
 import type { NamespacesOptions } from './options.ts';
 import { repairFiles } from './sandbox-files.ts';

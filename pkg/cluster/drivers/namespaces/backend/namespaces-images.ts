@@ -1,23 +1,18 @@
 import { SystemClock } from '../../../../base/clock.ts';
 import { silentLogger } from '../../../../base/log.ts';
 import { SystemRandom } from '../../../../base/random.ts';
-import { hostnameOfNode } from '../../../../cluster-model/contracts/topology.ts';
+import { hostnameOfNode } from '../../../model/contracts/topology.ts';
 import { containerUrl } from '../../docker/container-address.ts';
-import {
-  listUsersWith,
-  runInSandbox,
-  runningRuntimes,
-  startJanitor,
-} from '../../../../host-network/uplink/image-host.ts';
+import { listUsersWith, runInSandbox, runningRuntimes, startJanitor } from '../../../network/uplink/image-host.ts';
 import type { NamespaceDriver } from '../namespace-driver.ts';
-import { tagAtLoad } from '../../../../host-network/uplink/registry-config.ts';
-import { provideConnectionFile } from '../../../../host/connection.ts';
-import type { ImageNode } from '../../../../images/changes/node-set.ts';
-import { imagePlaces } from '../../../../images/store/cluster-images.ts';
-import { ImageManager } from '../../../../images/image-manager.ts';
-import type { ImageUser } from '../../../../images/retention/image-users.ts';
-import { clusterSettingsOf } from '../../../../cluster-model/settings/cluster-spec.ts';
-import { sandboxOf } from '../../../../cluster-model/state/layout.ts';
+import { tagAtLoad } from '../../../network/uplink/registry-config.ts';
+import { provideConnectionFile } from '../../../host/connection.ts';
+import type { ImageNode } from '../../../images/changes/node-set.ts';
+import { imagePlaces } from '../../../images/store/cluster-images.ts';
+import { ImageManager } from '../../../images/image-manager.ts';
+import type { ImageUser } from '../../../images/retention/image-users.ts';
+import { clusterSettingsOf } from '../../../model/settings/cluster-spec.ts';
+import { sandboxOf } from '../../../model/state/layout.ts';
 import type { BackendContext } from '../../backend.ts';
 
 export function listClusterImageUsers(stateDirectory: string): Promise<readonly ImageUser[]> {

@@ -1,12 +1,12 @@
 /** Finds out which images a cluster in Linux namespaces still needs. */
 import path from 'node:path';
 import { advice, type Advice, coxswain } from '../../../../base/advice.ts';
-import { ClusterError } from '../../../../cluster-model/contracts/cluster-error.ts';
-import { listDirectory } from '../../../../host/proc.ts';
-import type { ImageUser } from '../../../../images/retention/image-users.ts';
-import { pruneAdvice } from '../../../../images/retention/unused-images.ts';
-import { imagePlaces } from '../../../../images/store/cluster-images.ts';
-import { checkpointPaths, pathOnDisk } from '../../../../cluster-model/state/node-disk.ts';
+import { ClusterError } from '../../../model/contracts/cluster-error.ts';
+import { listDirectory } from '../../../host/proc.ts';
+import type { ImageUser } from '../../../images/retention/image-users.ts';
+import { pruneAdvice } from '../../../images/retention/unused-images.ts';
+import { imagePlaces } from '../../../images/store/cluster-images.ts';
+import { checkpointPaths, pathOnDisk } from '../../../model/state/node-disk.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
 
 /** Returns the pods and workloads of the cluster, and those of its checkpoints. */
@@ -16,7 +16,7 @@ export async function listUsersForPrune(stateDirectory: string): Promise<readonl
     throw new ClusterError('not-up', problem, advice`run ${coxswain('start')}`, { cause });
   });
   // Other commands need not load the schemas of the API.
-  const { checkpointImageUsers } = await import('../../../checkpoint/objects/checkpoint-images.ts');
+  const { checkpointImageUsers } = await import('../../../checkpoint/stored/checkpoint-images.ts');
   const { nodes } = imagePlaces(stateDirectory);
   const directories = listDirectory(nodes).map((name) => pathOnDisk(path.join(nodes, name), checkpointPaths.objects));
   return [current, ...(await Promise.all(directories.map(checkpointImageUsers)))].flat();

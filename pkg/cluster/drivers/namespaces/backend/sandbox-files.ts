@@ -3,12 +3,12 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isDisposable } from '../../../../base/files/disposable-files.ts';
 import { syncDirectory } from '../../../../base/files/replace-file.ts';
-import { finishAll } from '../../../../host/in-parallel.ts';
+import { finishAll } from '../../../host/in-parallel.ts';
 import { ensureImages } from '../../../modes/bootstrap.ts';
-import { removeLeftovers } from '../../../../host/removal.ts';
-import { Toolbox } from '../../../../host/toolbox.ts';
+import { removeLeftovers } from '../../../host/removal.ts';
+import { Toolbox } from '../../../host/toolbox.ts';
 import { finishReset } from '../../../saved/open-cluster.ts';
-import { ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../../../../cluster-model/state/layout.ts';
+import { ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../../../model/state/layout.ts';
 import type { NamespacesOptions } from './options.ts';
 
 /** Recovers from interrupted commands and from a damaged root filesystem, which running nodes would keep using. */

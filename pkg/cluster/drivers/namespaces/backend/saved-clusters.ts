@@ -3,22 +3,22 @@ import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import { ensureImages } from '../../../modes/bootstrap.ts';
 import { savedMounts } from '../host-mounts.ts';
-import { findExecutable } from '../../../../host/find-executable.ts';
-import { imagePlaces } from '../../../../images/store/cluster-images.ts';
-import { readReplacedBuilds } from '../../../../images/retention/replaced-builds.ts';
-import { isRoot } from '../../../../host/user-namespace.ts';
-import { currentRootfs } from '../../../../host/rootfs.ts';
-import { settingsWith } from '../../../../cluster-model/settings/cluster-spec.ts';
+import { findExecutable } from '../../../host/find-executable.ts';
+import { imagePlaces } from '../../../images/store/cluster-images.ts';
+import { readReplacedBuilds } from '../../../images/retention/replaced-builds.ts';
+import { isRoot } from '../../../host/user-namespace.ts';
+import { currentRootfs } from '../../../host/rootfs.ts';
+import { settingsWith } from '../../../model/settings/cluster-spec.ts';
 import { openCluster, openCopy, openedManifest, type MigrateDisks } from '../../../saved/open-cluster.ts';
-import { manifestRoomBytes, partialName, writeClusterFile } from '../../../../snapshot/cluster-directory.ts';
+import { manifestRoomBytes, partialName, writeClusterFile } from '../../../saved-files/cluster-directory.ts';
 import { copyCluster, type ClusterCopy } from '../../../saved/save-cluster.ts';
-import { sandboxFiles, sandboxOf, cacheOf } from '../../../../cluster-model/state/layout.ts';
-import { reportFullDisk } from '../../../../cluster-model/state/disk-full.ts';
+import { sandboxFiles, sandboxOf, cacheOf } from '../../../model/state/layout.ts';
+import { reportFullDisk } from '../../../model/state/disk-full.ts';
 import { cloneCache } from './clone-cache.ts';
 import type { NamespacesOptions } from './options.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
 import type { SaveResult } from '../../backend.ts';
-import { removePath, removePathSync } from '../../../../host/removal.ts';
+import { removePath, removePathSync } from '../../../host/removal.ts';
 
 /** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
 async function withCopy<T>(

@@ -1,0 +1,101 @@
+import { advice, coxswain } from '../../../base/advice.ts';
+import { isComponentImage } from '../../images/store/built-in-images.ts';
+import type { BlobStores } from '../../images/oci/blob-stores.ts';
+import { userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
+import { listedImages } from '../../images/ctr-tables.ts';
+import { namedRow } from '../../images/oci/image-archives.ts';
+import type { ImageUser } from '../../images/retention/image-users.ts';
+import {
+  builtImages,
+  digestName,
+  digestOfName,
+  imageName,
+  isPulledImage,
+  markPulled,
+  registryDigestOf,
+  replacedAnnotation,
+  topDigest,
+  withRegistryDigest,
+  type LayoutImage,
+} from '../../images/oci/layout-index.ts';
+import { isPinned, readReplacedBuilds } from '../../images/retention/replaced-builds.ts';
+import { ClusterError } from '../../model/contracts/cluster-error.ts';
+import { hostnameOfNode } from '../../model/contracts/topology.ts';
+import type { ClusterNode } from '../../model/contracts/node.ts';
+
+export async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[]> {
+  const { code, stdout, stderr } = await node.exec(['ctr', '-n', 'k8s.io', 'images', 'ls']);
+  if (code === 0) return listedImages(stdout);
+  throw new ClusterError(
+    'command-failed',
+    `cannot list the images on ${hostnameOfNode(node)}: ${stderr.trim()}`,
+    advice`check /var/log/containerd.log (${coxswain('shell', hostnameOfNode(node))}); run ${coxswain('start')} to restart stopped services`,
+  );
+}
+
+/**
+ * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
+ * contains both.
+ */
+export function isBuiltImage(layout: string): (image: LayoutImage) => boolean {
+  const digests = new Map(builtImages(layout).map((image) => [imageName(image), image.digest]));
+  const isBuilt = (name: string, digest: string): boolean => isComponentImage(name) || digests.get(name) === digest;
+  const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
+  // Each pull also adds a digest reference.
+  return (image) =>
+    isBuilt(imageName(image), image.digest) || (imageName(image).includes('@') && builtDigests.has(image.digest));
+}
+
+/** Records how an image relates to its registry, so that a later push wins in a restored cluster too. */
+function withOrigin(image: LayoutImage, userRow: LayoutImage | undefined): LayoutImage {
+  if (userRow !== undefined && isPulledImage(userRow)) return markPulled(image);
+  const isLoaded = userRow !== undefined && [topDigest(userRow), userRow.digest].includes(image.digest);
+  return withRegistryDigest(image, isLoaded ? registryDigestOf(userRow) : image.digest);
+}
+
+export interface SavedImages {
+  readonly images: readonly LayoutImage[];
+  /** The names of the images that a restored cluster will have to pull again. */
+  readonly incomplete: readonly string[];
+}
+
+/**
+ * Returns the images for a saved cluster: those that the user has loaded or restored, and those that the nodes have
+ * pulled. A restored pod gets the current build of its tag, so a replaced build is included only if `users` name its
+ * digest or ID. Without `users`, they all are.
+ */
+export function imagesToSave(
+  places: ImagePlaces,
+  onNodes: readonly LayoutImage[],
+  stores: BlobStores,
+  users: readonly ImageUser[] | undefined,
+): SavedImages {
+  const isBuilt = isBuiltImage(places.layout);
+  const pulled = onNodes.filter((image) => !isBuilt(image));
+  const ofUser = userImages(places).map((row) =>
+    namedRow(imageName(row), topDigest(row) === row.digest ? row : { digest: topDigest(row) }),
+  );
+  // Later entries win, because pods run with the images that the nodes have.
+  const candidates = [...ofUser, ...pulled].filter((image) => stores.isComplete(image));
+  const images = new Map(candidates.map((image) => [imageName(image), image]));
+  const incomplete = new Set([...ofUser, ...pulled].map(imageName).filter((name) => !images.has(name)));
+  const tags = [...images.values()].filter((image) => digestOfName(imageName(image)) === undefined);
+  const currentNames = new Set([
+    ...ofUser.map(imageName),
+    ...tags.map((image) => digestName(imageName(image), image.digest)),
+  ]);
+  for (const build of readReplacedBuilds(places.replaced)) {
+    for (const name of build.digestNames.filter((each) => !currentNames.has(each))) {
+      const image = images.get(name);
+      if (image !== undefined && (users === undefined || isPinned(build, users))) {
+        images.set(name, { ...image, annotations: { ...image.annotations, [replacedAnnotation]: build.id } });
+      } else {
+        images.delete(name);
+        incomplete.delete(name);
+      }
+    }
+  }
+  const userRows = new Map(userImages(places).map((row) => [imageName(row), row]));
+  const rows = [...images].map(([name, image]) => withOrigin(image, userRows.get(name)));
+  return { images: rows, incomplete: [...incomplete] };
+}

@@ -1,0 +1,82 @@
+/** The commands that each driver supports. The settings table says which settings it supports. */
+import { advice, type Advice, coxswain, formatAdvice, joinAdvice, setting } from '../../../base/advice.ts';
+import { OptionError } from '../../../base/option-error.ts';
+
+export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
+export type DriverName = (typeof driverNames)[number];
+
+/** Commands, as the user types them. */
+export type DriverFeature =
+  | '--from'
+  | 'save'
+  | 'fork'
+  | 'reset'
+  | 'checkpoint'
+  | 'rollback'
+  | 'load'
+  | 'image'
+  | 'image build'
+  | 'docker-env'
+  | 'upgrade --kubernetes-version'
+  | 'url'
+  | 'kubeconfig --internal'
+  | 'disconnect';
+
+interface DriverTraits {
+  /** Describes the driver's nodes. */
+  readonly nodeKind: string;
+  /** A driver has either all features or none. */
+  readonly hasFeatures: boolean;
+  /** Nodes, disks and images are all in the state directory. Other drivers keep them in Docker or a hypervisor. */
+  readonly isSelfContained: boolean;
+  /** Address ranges that the driver itself uses. */
+  readonly ownRanges?: readonly { readonly cidr: string; readonly use: string }[];
+  /** Alternatives to missing commands and flags, where one is better than changing the driver. */
+  readonly alternatives?: Readonly<Record<string, Advice>>;
+}
+
+export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
+  namespaces: { nodeKind: 'Linux namespaces', hasFeatures: true, isSelfContained: true },
+  docker: { nodeKind: 'in a container', hasFeatures: true, isSelfContained: false },
+  vagrant: {
+    nodeKind: 'virtual machines',
+    hasFeatures: false,
+    isSelfContained: false,
+    ownRanges: [{ cidr: '10.0.2.0/24', use: "VirtualBox's NAT network" }],
+    alternatives: {
+      '--offline': 'omit the flag and unset COXSWAIN_OFFLINE, or use another driver',
+      load: 'push the image to a registry that the nodes can reach',
+      image: advice`run crictl on each node (${coxswain('shell', 'NODE', 'crictl', 'images')})`,
+      'image build': 'build the image with Docker or Podman, and push it to a registry that the nodes can reach',
+      url: "connect to a node's address, at the Service's node port",
+      'upgrade --kubernetes-version':
+        'run "kubeadm upgrade apply VERSION" on m-k8s, then "kubeadm upgrade node" on the others',
+    },
+  },
+};
+
+export function parseDriver(name: string): DriverName {
+  const driver = driverNames.find((known) => known === name);
+  if (driver === undefined) throw new OptionError(`must be one of ${driverNames.join(', ')}, not "${name}"`);
+  return driver;
+}
+
+/** `others` are the drivers that support the flag or command. */
+export function unsupportedError(what: Advice, driver: DriverName, others: readonly DriverName[]): OptionError {
+  const flags = joinAdvice(
+    others.map((other) => setting('driver', other)),
+    ' or ',
+  );
+  const fix = driverTraits[driver].alternatives?.[formatAdvice(what)] ?? advice`create the cluster with ${flags}`;
+  return new OptionError(advice`${what}: not supported by the ${driver} driver; ${fix}`);
+}
+
+export function missingFeatureError(driver: DriverName, feature: DriverFeature): OptionError {
+  const others = driverNames.filter((other) => driverTraits[other].hasFeatures);
+  return unsupportedError(feature === '--from' ? setting('from') : feature, driver, others);
+}
+
+/** Throws an OptionError if the driver lacks the feature. */
+export function requireFeatures(driver: DriverName, feature: DriverFeature): void {
+  if (!driverTraits[driver].hasFeatures) throw missingFeatureError(driver, feature);
+}

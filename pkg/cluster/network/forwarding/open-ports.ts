@@ -1,0 +1,54 @@
+/** Opens ports in this process, which is on the host's network. */
+import type { RemoteInfo } from 'node:dgram';
+import type { EventEmitter } from 'node:events';
+import type { AddressInfo, Socket } from 'node:net';
+import { errorCode } from '../../../base/errors.ts';
+import { openPort, type HostListener, type PortRequest } from './forward-listen.ts';
+
+const isLoopback = (address = ''): boolean => /^((::ffff:)?127\.|::1$)/.test(address);
+
+/** Hides the connections and datagrams of other computers from every listener of a socket. */
+function rejectRemoteClients(server: EventEmitter): void {
+  const emit = server.emit.bind(server);
+  server.emit = (event: string, ...args: unknown[]): boolean => {
+    if (event === 'message' && !isLoopback((args[1] as RemoteInfo).address)) return true;
+    if (event !== 'connection' || isLoopback((args[0] as Socket).remoteAddress)) return emit(event, ...args);
+    (args[0] as Socket).destroy();
+    return true;
+  };
+}
+
+/**
+ * Opens the port of a mapping. macOS lets a user open a port below 1024 on all addresses, but not on one of them. A
+ * loopback address is then imitated.
+ */
+export async function openMappedPort(
+  protocol: PortRequest['protocol'],
+  port: number,
+  address: string,
+): Promise<HostListener['server']> {
+  try {
+    return await openPort(protocol, port, address);
+  } catch (err) {
+    if (errorCode(err) !== 'EACCES' || !isLoopback(address)) throw err;
+    const server = await openPort(protocol, port, address.includes(':') ? '::' : '0.0.0.0');
+    rejectRemoteClients(server);
+    return server;
+  }
+}
+
+async function openFirst({ protocol, candidates, address }: PortRequest): Promise<HostListener | undefined> {
+  for (const port of candidates) {
+    const opening = address === undefined ? openPort(protocol, port) : openMappedPort(protocol, port, address);
+    const server = await opening.catch(() => undefined);
+    if (server !== undefined) return { server, port: (server.address() as AddressInfo).port };
+  }
+  return undefined;
+}
+
+/** The result is undefined for a request whose candidates are all unavailable. */
+export async function openPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+  const listeners: (HostListener | undefined)[] = [];
+  for (const request of requests) listeners.push(await openFirst(request));
+  return listeners;
+}

@@ -1,0 +1,44 @@
+import { stub } from '../../../base/testing/stub.ts';
+import type { Service } from '../../../generated/types/core-v1.ts';
+import type { Endpoint, EndpointSlice } from '../../../generated/types/discovery-v1.ts';
+import type { Target } from './forward-plan.ts';
+import { podTargets } from './pod-targets.ts';
+
+const ports = [
+  { name: 'metrics', port: 9090 },
+  { name: 'web', port: 8080 },
+];
+const first = { addresses: ['10.244.1.2'], nodeName: 'w1-k8s' };
+const second = { addresses: ['10.244.2.2'], nodeName: 'dev-worker2' };
+
+function targets(endpoints: readonly Endpoint[], spec: Service['spec'] = {}, randomFraction = 0): readonly Target[] {
+  const service = stub<Service>({ spec: { ports: [{ name: 'web', port: 80 }], ...spec } });
+  const slices = [
+    stub<EndpointSlice>({ addressType: 'IPv4', ports, endpoints }),
+    stub<EndpointSlice>({ addressType: 'IPv6', ports, endpoints: [{ addresses: ['fd00::2'], nodeName: 'w1-k8s' }] }),
+  ];
+  return podTargets(service, { servicePort: 80, protocol: 'TCP' }, slices, { anyNode: '192.0.2.10', randomFraction });
+}
+
+test('each ready pod is reached through its node, at the target port', () => {
+  const unready = { addresses: ['10.244.1.3'], nodeName: 'w1-k8s', conditions: { ready: false } };
+  expect(targets([second, unready, first])).toEqual([
+    { host: '10.244.1.2', port: 8080, via: '192.0.2.101' },
+    { host: '10.244.2.2', port: 8080, via: '192.0.2.102' },
+  ]);
+});
+
+test('connections are spread over the pods, unless the Service has session affinity', () => {
+  expect(targets([first, second], {}, 0.9)[0]?.host).toBe('10.244.2.2');
+  expect(targets([first, second], { sessionAffinity: 'ClientIP' }, 0.9)[0]?.host).toBe('10.244.1.2');
+});
+
+test("an IPv6 pod is reached through its node's IPv6 address", () => {
+  expect(targets([first], { ipFamilies: ['IPv6'] })).toEqual([
+    { host: 'fd00::2', port: 8080, via: 'fd63:192:0:2::101' },
+  ]);
+});
+
+test('an endpoint on the node network gets no route', () => {
+  expect(targets([{ addresses: ['192.0.2.10'], nodeName: 'w1-k8s' }])).toEqual([{ host: '192.0.2.10', port: 8080 }]);
+});

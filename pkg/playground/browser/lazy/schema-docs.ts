@@ -1,3 +1,0 @@
-import { schemaDocs } from '../../../generated/schema-docs.ts';
-
-Object.assign(globalThis, { schemaDocs });

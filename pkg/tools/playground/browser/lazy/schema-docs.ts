@@ -1,0 +1,3 @@
+import { schemaDocs } from '../../../../generated/schema-docs.ts';
+
+Object.assign(globalThis, { schemaDocs });
