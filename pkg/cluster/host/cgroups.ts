@@ -120,20 +120,30 @@ export async function sweepCgroups(own?: string, root = cgroupRoot): Promise<voi
 /** The interface files of a cgroup's freezer. */
 export interface Freezer {
   readonly controlFile: string;
-  readonly freezeValue: string;
   readonly thawValue: string;
+  readonly canStall: boolean;
+  set(state: 'frozen' | 'thawed'): void;
   isFrozen(): boolean;
 }
 
 /** `cgroup` is relative to the root of the hierarchy. */
 export function freezerOf(cgroup: string, root = cgroupRoot): Freezer {
   const v1 = path.join(root, 'freezer', cgroup, 'freezer.state');
-  if (existsSync(v1))
-    return { controlFile: v1, freezeValue: 'FROZEN', thawValue: 'THAWED', isFrozen: () => readValue(v1) === 'FROZEN' };
+  if (existsSync(v1)) {
+    return {
+      controlFile: v1,
+      thawValue: 'THAWED',
+      canStall: true,
+      set: (state) => writeFileSync(v1, state.toUpperCase()),
+      isFrozen: () => readValue(v1) === 'FROZEN',
+    };
+  }
+  const controlFile = path.join(root, cgroup, 'cgroup.freeze');
   return {
-    controlFile: path.join(root, cgroup, 'cgroup.freeze'),
-    freezeValue: '1',
+    controlFile,
     thawValue: '0',
+    canStall: false,
+    set: (state) => writeFileSync(controlFile, state === 'frozen' ? '1' : '0'),
     isFrozen: () => /^frozen 1$/m.test(readValue(path.join(root, cgroup, 'cgroup.events'))),
   };
 }
@@ -145,15 +155,35 @@ export async function waitUntilPaused(subject: string, isPaused: () => boolean, 
   throw new ClusterError('timeout', `${subject} could not be paused`, fix);
 }
 
+const freezeCheckMs = 5;
+const checksPerThaw = 50;
+
+/**
+ * With cgroup v1, a process that forks or calls exec at that moment can miss the request, or wait for one that is frozen
+ * already. The cgroup then stays FREEZING. So the request is repeated, and at times taken back until the next check.
+ */
+export async function freeze(freezer: Pick<Freezer, 'canStall' | 'set' | 'isFrozen'>, subject: string): Promise<void> {
+  let checks = 0;
+  const isFrozen = (): boolean => {
+    const isFirst = checks++ === 0;
+    if (!isFirst && freezer.isFrozen()) return true;
+    if (isFirst || freezer.canStall) freezer.set(checks % checksPerThaw === 0 ? 'thawed' : 'frozen');
+    return freezer.isFrozen();
+  };
+  try {
+    await waitUntilPaused(subject, isFrozen, freezeCheckMs);
+  } catch (err) {
+    attempt(() => freezer.set('thawed'));
+    throw err;
+  }
+}
+
 /** Pauses all processes in a cgroup and its descendants, and resolves once they have stopped. */
-export async function freezeCgroup(cgroup: string, root = cgroupRoot): Promise<void> {
-  const freezer = freezerOf(cgroup, root);
-  writeFileSync(freezer.controlFile, freezer.freezeValue);
-  await waitUntilPaused(`the processes in cgroup ${cgroup}`, () => freezer.isFrozen(), 5);
+export function freezeCgroup(cgroup: string, root = cgroupRoot): Promise<void> {
+  return freeze(freezerOf(cgroup, root), `the processes in cgroup ${cgroup}`);
 }
 
 /** Resumes a cgroup. Descendants that were frozen on their own stay frozen. */
 export function thawCgroup(cgroup: string, root = cgroupRoot): void {
-  const { controlFile, thawValue } = freezerOf(cgroup, root);
-  writeFileSync(controlFile, thawValue);
+  freezerOf(cgroup, root).set('thawed');
 }
