@@ -21,6 +21,7 @@ const { values: flags } = parseArgs({
     seed: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '1' },
     steps: { type: 'string', default: '15' },
+    'quick-percent': { type: 'string', default: '60' },
     jobs: { type: 'string', default: '2' },
     'shrink-minutes': { type: 'string', default: '10' },
     release: { type: 'string', multiple: true, default: [] },
@@ -32,7 +33,10 @@ const { values: flags } = parseArgs({
   },
 });
 
-function wholeNumber(name: 'seed' | 'seeds' | 'steps' | 'jobs' | 'shrink-minutes', min: number): number {
+function wholeNumber(
+  name: 'seed' | 'seeds' | 'steps' | 'jobs' | 'quick-percent' | 'shrink-minutes',
+  min: number,
+): number {
   const value = Number(flags[name]);
   if (!Number.isSafeInteger(value) || value < min) throw new OptionError(`--${name} must be an integer from ${min} on`);
   return value;
@@ -80,7 +84,8 @@ function selectedSequences(releases: readonly FormerRelease[]): readonly (readon
     ]);
   }
   const seeds = Array.from({ length: wholeNumber('seeds', 1) }, (_, index) => wholeNumber('seed', 0) + index);
-  return seeds.map((seed) => [`seed-${seed}`, drawSequence(seed, { length: wholeNumber('steps', 1), releases })]);
+  const options = { length: wholeNumber('steps', 1), releases, quickShare: wholeNumber('quick-percent', 0) / 100 };
+  return seeds.map((seed) => [`seed-${seed}`, drawSequence(seed, options)]);
 }
 
 async function main(): Promise<number> {

@@ -10,6 +10,8 @@ export interface DrawOptions {
   readonly length: number;
   /** Half of the sequences upgrade from one of these. */
   readonly releases: readonly FormerRelease[];
+  /** The share of the sequences that run on a quick cluster. */
+  readonly quickShare?: number;
 }
 
 type DrawnKind = Exclude<Step['kind'], 'upgrade'>;
@@ -28,10 +30,10 @@ class Dice extends SeededRandom {
   }
 }
 
-function drawSetup(dice: Dice, release: Model['release']): Setup {
+function drawSetup(dice: Dice, release: Model['release'], quickShare: number): Setup {
   const exemptions = release === 'current' ? (['workload'] as const) : [];
   return {
-    isQuick: dice.chance(0.6),
+    isQuick: dice.chance(quickShare),
     workers: dice.pick([0, 0, 1]),
     version: dice.pick(versions),
     hasFastTimers: dice.chance(0.5),
@@ -137,11 +139,11 @@ function drawKill(dice: Dice): { readonly killAt: number } {
   return { killAt: randomInt(dice, 15, 95) / 100 };
 }
 
-export function drawSequence(seed: number, { length, releases }: DrawOptions): Sequence {
+export function drawSequence(seed: number, { length, releases, quickShare = 0.6 }: DrawOptions): Sequence {
   const dice = new Dice(seed);
   const release = releases.length > 0 && dice.chance(0.5) ? dice.pick(releases) : 'current';
   const stepsBeforeUpgrade = Math.min(randomInt(dice, 2, 6), length - 1);
-  const setup = drawSetup(dice, release);
+  const setup = drawSetup(dice, release, quickShare);
   const steps: Step[] = [];
   let model = initialModel(setup, release);
   while (steps.length < length) {

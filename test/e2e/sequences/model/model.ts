@@ -104,10 +104,19 @@ function withUnspecifiedShm(model: Model): Model {
   return withFiles(model, ({ name }) => (name === 'db-shm' ? 'unspecified' : undefined));
 }
 
+/** Release 3.0.0 does not record an emptyDir volume without files, so it loses its owner and its mode. */
+function withFreshEmptyVolumes(model: Model): Model {
+  return withFiles(model, ({ name, writer, lifetime, initialFiles }) => {
+    const files = model.files[name];
+    const isEmpty = typeof files === 'object' && Object.keys(files).length === 1;
+    return isEmpty && lifetime === 'pod' && restarted.some((each) => each === writer) ? initialFiles : undefined;
+  });
+}
+
 function afterCheckpoint(model: Model, name: string, wasReady: boolean): Model {
   const next = {
     current: () => afterRestart(model, restarted, []),
-    '3.0.0': () => withUnspecifiedShm(afterRestart(model, restarted, ['container', 'boot'])),
+    '3.0.0': () => withFreshEmptyVolumes(withUnspecifiedShm(afterRestart(model, restarted, ['container', 'boot']))),
     '2.5.0': () => model,
   }[model.release]();
   return { ...next, checkpoints: { ...model.checkpoints, [name]: { ...next, checkpoints: {}, wasReady } } };
