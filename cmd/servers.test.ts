@@ -51,17 +51,17 @@ replaceParts({
       ),
   },
   'etcd/client/store-members': { StoreMembers: { close: recordingPart('close the members') } },
-  'check-operator/check': { checkOperator },
-  'dashboard/server/dashboard-server': { DashboardServer: {} },
-  'dashboard/server/kubeconfig-backend': { KubeconfigBackend: { open: recordingPart('open the kubeconfig') } },
-  'dashboard/server/recording-backend': { RecordingBackend: { path: '/recording' } },
-  'dashboard/server/static-files': { loadDashboardFiles: () => 'dashboard files' },
-  'embedded/server/kubeconfig-file': {
+  'tools/check-operator/check': { checkOperator },
+  'tools/dashboard/server/dashboard-server': { DashboardServer: {} },
+  'tools/dashboard/server/kubeconfig-backend': { KubeconfigBackend: { open: recordingPart('open the kubeconfig') } },
+  'tools/dashboard/server/recording-backend': { RecordingBackend: { path: '/recording' } },
+  'tools/dashboard/server/static-files': { loadDashboardFiles: () => 'dashboard files' },
+  'libraries/embedded/server/kubeconfig-file': {
     checkKubeconfigFile: {},
     writeKubeconfig: { path: '/tmp/kubeconfig', remove: recordingPart('remove the kubeconfig') },
   },
-  'embedded/server/save-file': { checkSaveFile: {}, writeSaveFile: {} },
-  'snapshot/state/read-state': {
+  'libraries/embedded/server/save-file': { checkSaveFile: {}, writeSaveFile: {} },
+  'libraries/saved-state/read-state': {
     openState: (file: string) => ({ snapshot: host.files.read(file), leftOut: ['2 events'] }),
   },
   'controller/registry': { UnknownController },
@@ -79,7 +79,10 @@ jest.doMock('../pkg/libraries/embedded/server/control-plane-server.ts', () => ({
 jest.doMock('../pkg/tools/check-operator/report/format.ts', () => ({
   formats: { text: () => 'report', json: JSON.stringify },
 }));
-replaceExports('playground/browser/site-server', { findSite: () => 'site', SiteServer: recordingPart('SiteServer') });
+replaceExports('tools/playground/browser/site-server', {
+  findSite: () => 'site',
+  SiteServer: recordingPart('SiteServer'),
+});
 replaceExports('base/lifecycle', { runServices });
 
 async function setUp(): Promise<TranscriptCommands> {

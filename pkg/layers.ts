@@ -128,6 +128,8 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/cluster/builder': { layer: 5 },
   'pkg/cluster/readiness': { layer: 5 },
   'pkg/cluster/checkpoint': { layer: 5 },
+  'pkg/cluster/service': { layer: 5 },
+  'pkg/cluster/saved-files/container': { layer: 5 },
 
   'pkg/cluster': { layer: 6 },
   'pkg/node': { layer: 6 },

@@ -21,10 +21,10 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
   const selected = selectCluster(line, session, line.args[0], { losesData: true });
   const { cluster } = selected;
   if (deletedName !== undefined) {
-    await cluster.deleteCheckpoint(deletedName);
+    await cluster.service.deleteCheckpoint({ name: deletedName });
     return session.print(`Deleted the checkpoint "${deletedName}" of ${clusterTitle(selected)}.`);
   }
-  await cluster.checkpoint(name, { restartPods });
+  await cluster.service.checkpoint({ name, restartPods });
   const flags = name === defaultCheckpoint ? [] : [`--to=${name}`];
   session.print(
     advice`Took a checkpoint of ${clusterTitle(selected)}. Run ${coxswain('rollback', ...flags)} to return to this state.`,
@@ -38,7 +38,7 @@ export async function rollback(line: CommandLine, session: Session): Promise<voi
   // A test's fixture reads the standard output. It has taken no checkpoint if its installation has failed.
   if (mayReset) session.printsToStandardError = true;
   try {
-    await selected.cluster.rollback(name);
+    await selected.cluster.service.rollback({ name });
   } catch (err) {
     const isUnusable = err instanceof ClusterError && err.code === 'bad-file';
     if (!mayReset || !isUnusable) throw err;

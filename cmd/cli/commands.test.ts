@@ -32,7 +32,7 @@ const describeBuild = ({ stateDirectory, deployDirectory, bundle, caFiles, keeps
   JSON.stringify({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages });
 
 replaceExports('cluster/drivers/drivers', { openBackend: async (context: BackendContext) => backends.open(context) });
-replaceExports('host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
+replaceExports('cluster/host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
 replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOfDriver('docker') });
 replaceExports('cluster/drivers/vagrant/host-checks', { vagrantChecks: checksOfDriver('vagrant') });
 replaceExports('cluster/saved/open-cluster', {
@@ -41,7 +41,7 @@ replaceExports('cluster/saved/open-cluster', {
 replaceExports('cluster/drivers/docker/image-recipe', {
   buildNodeImage: (build: ImageBuild, use: (archive: string) => Promise<void>) => use(describeBuild(build)),
 });
-replaceExports('recording/record-on-failure', {
+replaceExports('tools/recording/record-on-failure', {
   readClusterSecrets: async () => (apiError === undefined ? new SecretValues() : undefined),
   recordCluster: async (_: unknown, file: string) =>
     apiError === undefined ? host.record(`recordCluster ${file}`) : Promise.reject(apiError),

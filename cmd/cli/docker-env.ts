@@ -1,8 +1,8 @@
 /** `coxswain docker-env`. */
 import path from 'node:path';
-import { must } from '../../pkg/base/assert.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
+import { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { Progress } from '../../pkg/cluster/model/contracts/progress.ts';
 import { findExecutables } from '../../pkg/cluster/host/find-executable.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
@@ -35,12 +35,9 @@ async function pathWithClient(searchPath: string, clientDirectory: string, socke
 async function engineVariables(line: CommandLine, session: Session): Promise<Variables> {
   const { cluster, host } = selectCluster(line, session, line.args[0]);
   const cacheBytesMax = buildCacheLimit(host.env);
-  const backend = await cluster.open();
-  backend.require('docker-env');
   const progress = new Progress((text) => process.stderr.write(session.format(text)), undefined, process.stderr.isTTY);
-  const { socket, clientDirectory } = await session.interruptibly(() =>
-    must(backend.openBuildEngine?.(cacheBytesMax, progress), 'a back end with this feature has a build engine'),
-  );
+  const { service } = new LocalCluster(cluster.stateDirectory, { ...host, progress }, { driver: cluster.spec.driver });
+  const { socket, clientDirectory } = await session.interruptibly(() => service.openBuilder({ cacheBytesMax }));
   // The shell may have the variables of another cluster.
   const original = { ...host.env, ...restoringVariables(host.env) };
   const searchPath = original['PATH'] ?? '';

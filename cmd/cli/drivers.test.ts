@@ -60,7 +60,7 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
   }),
 }));
 replaceExports('client/check-downgrade', { checkDowngrade: async () => record('[api] check the stored objects') });
-replaceExports('host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });
+replaceExports('cluster/host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });
 // These look at the nodes at intervals, so their calls depend on the speed of the host.
 replaceExports('cluster/readiness/component-failures', { canInspect: () => false });
 // So does the number of keys that are ready in time.
@@ -72,7 +72,7 @@ replaceExports('cluster/drivers/docker/image-names', {
   nodeImageName: (inputs: string) => `localhost/coxswain:1-${inputs}`,
 });
 // The engine's service is another process, which test/e2e/builds runs.
-replaceExports('builder/engine-client', {
+replaceExports('cluster/builder/engine-client', {
   startEngineService: recorded('start the service of the build engine', undefined),
   stopIdleEngine: recorded('stop the build engine', true),
   withEngine: (_: unknown, bytesMax: number, work: (lease: object) => Promise<unknown>) =>
@@ -80,10 +80,10 @@ replaceExports('builder/engine-client', {
       record(`[images] trim the build cache to ${bytesMax} bytes`),
     ),
 });
-replaceExports('builder/registry-logins', {
+replaceExports('cluster/builder/registry-logins', {
   withLoginServer: (_directory: string, _sources: unknown, work: () => Promise<unknown>) => work(),
 });
-replaceExports('builder/engine/engine-blobs', {
+replaceExports('cluster/builder/engine/engine-blobs', {
   createEngineLayout: async () => undefined,
   engineBlobs: () => ({ image: () => ({ config: { digest: 'sha256:built' } }) }),
   loadEngineImages: (
@@ -93,7 +93,7 @@ replaceExports('builder/engine/engine-blobs', {
     load: (layout: string) => Promise<unknown>,
   ) => load(images.map(({ name }) => name).join()),
 });
-replaceExports('rootfs/build-images', {
+replaceExports('cluster/rootfs/build-images', {
   async buildImages({ stateDirectory }: ImageBuild) {
     const cache = `${stateDirectory}/cache`;
     record(`[images] build ${cache}`);
@@ -104,7 +104,7 @@ replaceExports('rootfs/build-images', {
     return `${cache}/layout`;
   },
 });
-replaceExports('rootfs/build-rootfs', {
+replaceExports('cluster/rootfs/build-rootfs', {
   fetchGroup: recorded('download', undefined),
   async addPackages(group: string, target: string) {
     const { extraCniPlugins } = await import('../../pkg/cluster/rootfs/unpack-packages.ts');
@@ -112,7 +112,7 @@ replaceExports('rootfs/build-rootfs', {
     for (const name of extraCniPlugins) files.write(`${target}/usr/lib/cni/${name}`);
   },
 });
-replaceExports('images/node-images/temporary-daemon', {
+replaceExports('cluster/images/node-images/temporary-daemon', {
   withTemporaryDaemon: ({ command }: { readonly command: readonly string[] }, use: (run: unknown) => Promise<void>) =>
     recorded('start', '')(command).then(() => use(recorded('run', ''))),
 });

@@ -34,7 +34,7 @@ let openedSpec: ClusterSpec | undefined;
 const checksOf = (driver: string) => async () => [
   { name: 'cgroups', status: brokenDrivers.includes(driver) ? 'failed' : 'ok', detail: 'as found', fix: 'repair' },
 ];
-replaceExports('host/namespace-checks', { namespaceHostChecks: checksOf('namespaces') });
+replaceExports('cluster/host/namespace-checks', { namespaceHostChecks: checksOf('namespaces') });
 replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOf('docker') });
 replaceExports('cluster/drivers/drivers', {
   async openBackend(context: BackendContext) {

@@ -162,7 +162,7 @@ export const buildImage: Action = async (line, session) => {
   const buildHost = { ...host, progress, print: (message: Advice): void => progress.note(message) };
   const target = new LocalCluster(stateDirectory, buildHost, { driver: cluster.spec.driver });
   const { id, loaded } = await session
-    .interruptibly(() => target.build(request))
+    .interruptibly(() => target.service.build(request))
     .catch((err: unknown) => {
       process.stderr.write(held);
       throw err;

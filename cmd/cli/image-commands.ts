@@ -16,7 +16,7 @@ export async function load(line: CommandLine, session: Session): Promise<void> {
   const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
   if (sources.length === 0) throw new OptionError(advice`specify an image, for example ${coxswain('load', 'app:1')}`);
   const { cluster } = selectCluster(line, session);
-  session.write(describeLoaded(await session.interruptibly(() => cluster.load(sources))));
+  session.write(describeLoaded(await session.interruptibly(() => cluster.service.loadImages({ sources }))));
 }
 
 function imageTable(images: readonly ListedImage[], allImages: readonly ListedImage[]): string {
@@ -40,7 +40,7 @@ export async function listImages(line: CommandLine, session: Session): Promise<v
   const format = outputFormat(line, ['json', 'name']);
   // Another command may keep this one waiting, and that message must not get into the list.
   session.printsToStandardError = true;
-  const allImages = await selectCluster(line, session).cluster.listImages();
+  const allImages = await selectCluster(line, session).cluster.service.listImages();
   const images = line.boolean('all') === true ? allImages : allImages.filter(({ source }) => source !== 'built-in');
   if (format === 'json') session.write(`${JSON.stringify(images, undefined, 2)}\n`);
   else if (format === 'name') session.write([...new Set(images.map(({ name }) => `${name}\n`))].join(''));
@@ -55,15 +55,15 @@ export async function tagImage(line: CommandLine, session: Session): Promise<voi
     );
   }
   const { cluster } = selectCluster(line, session);
-  session.write(describeLoaded([await session.interruptibly(() => cluster.tagImage(reference, newName))]));
+  session.write(describeLoaded([await session.interruptibly(() => cluster.service.tagImage({ reference, newName }))]));
 }
 
 export async function removeImages(line: CommandLine, session: Session): Promise<void> {
   if (line.args.length === 0)
     throw new OptionError(advice`specify an image, for example ${coxswain('image remove', 'app:1')}`);
   const { cluster } = selectCluster(line, session, undefined, { losesData: true });
-  const force = line.boolean('force') === true;
-  for (const { name, isStillNeeded } of await session.interruptibly(() => cluster.removeImages(line.args, { force }))) {
+  const params = { references: line.args, force: line.boolean('force') === true };
+  for (const { name, isStillNeeded } of await session.interruptibly(() => cluster.service.removeImages(params))) {
     session.write(`removed: ${name}\n`);
     if (isStillNeeded) session.write('  its files stay until no pod needs them\n');
   }
@@ -72,7 +72,7 @@ export async function removeImages(line: CommandLine, session: Session): Promise
 export async function pruneImages(line: CommandLine, session: Session): Promise<void> {
   const { cluster, host } = selectCluster(line, session, undefined, { losesData: true });
   const cacheBytesMax = buildCacheLimit(host.env);
-  const { names, bytes } = await session.interruptibly(() => cluster.pruneImages(cacheBytesMax));
+  const { names, bytes } = await session.interruptibly(() => cluster.service.pruneImages({ cacheBytesMax }));
   for (const name of names) session.write(`removed: ${name}\n`);
   const summary = `Freed ${formatBytes(bytes)} of layers, and their unpacked copies.`;
   session.write(`${names.length === 0 ? 'The cluster has no unused images.' : summary}\n`);

@@ -119,7 +119,7 @@ export function setLink(isUp: boolean): Action {
   return async (line, session) => {
     const [node] = line.args;
     if (node === undefined) throw new OptionError('specify a node, such as w1-k8s');
-    session.print(await setNodeLink(await clusterOfNode(line, session, node).open(), node, isUp));
+    session.print(await setNodeLink(clusterOfNode(line, session, node), node, isUp));
   };
 }
 

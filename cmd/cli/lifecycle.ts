@@ -59,7 +59,7 @@ export async function save(line: CommandLine, session: Session): Promise<void> {
       discardSave(cluster.stateDirectory, file);
       process.exit(exitCode);
     });
-    return cluster.save(file).finally(release);
+    return cluster.service.save({ file }).finally(release);
   });
   giveToUser(file);
   session.print(

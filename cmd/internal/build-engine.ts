@@ -32,7 +32,7 @@ export function serveBuildEngine(stateDirectory: string): Promise<void> {
         pruneAdvice: () => clusterPruneAdvice(stateDirectory).then((text) => text && format(text)),
         isClusterOfClients: (socket) => tilt.isThisCluster(socket),
         substitutesRoot: substitutesRoot(cluster.spec),
-        load: (layout) => cluster.load([layout]),
+        load: (layout) => cluster.service.loadImages({ sources: [layout] }),
       },
       signal,
     );

@@ -2,6 +2,7 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
+import { formatQuickFlags } from '../../pkg/cluster/model/settings/quick-flags.ts';
 import { containerBalancerPool } from '../../pkg/node/container/container-balancers.ts';
 import { prepareContainer } from '../../pkg/node/container/prepare-container.ts';
 import { nodeAddress, runWorker } from '../../pkg/node/quick/node-components.ts';
@@ -11,7 +12,7 @@ import { main as dns } from '../cluster-dns/main.ts';
 import { nodeMains } from './node-mains.ts';
 import { nodeSettingsOf, recordNodeVersion } from './node-settings.ts';
 import { nodeVersion } from './node-version.ts';
-import { singleNodeOptions } from './options.ts';
+import { givenArgs, singleNodeOptions } from './options.ts';
 import { warmUp } from './warm-up.ts';
 
 const mains = { ...nodeMains, dns, cloud };
@@ -48,6 +49,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       controlAddress: options.optional('control-socket') ?? options.int('control-port'),
       stateFile: options.optional('state'),
       from: options.optional('from'),
+      savedFlags: formatQuickFlags({ ...node, args: givenArgs(options), fastTimers: options.bool('fast-timers') }),
       tlsSans: options.list('tls-san'),
       balancerAddresses: options.has('load-balancer-addresses')
         ? options.optional('load-balancer-addresses')

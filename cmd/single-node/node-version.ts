@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Options } from '../../pkg/base/options.ts';
-import { openNodeFile } from '../../pkg/node/saved/open-node.ts';
+import { openRestorable } from '../../pkg/node/saved/open-node.ts';
 import { requestedVersion, workerVersion } from './node-settings.ts';
 import { extraArgsOf } from './options.ts';
 
@@ -24,6 +24,6 @@ export async function nodeVersion(options: Options): Promise<KubernetesVersion> 
   const hasState = stateFile !== undefined && existsSync(stateFile);
   const savedFile = hasState ? stateFile : options.optional('from');
   if (savedFile === undefined) return versionOfNewNode(options);
-  const { manifest } = await openNodeFile(savedFile);
+  const { manifest } = await openRestorable(savedFile);
   return manifest.kubernetesVersion;
 }

@@ -50,7 +50,8 @@ export const singleNodeOptions: OptionTable = {
     {
       name: 'from',
       type: 'string',
-      description: 'Restore this saved cluster, from GET /saved of a control API, unless the file of --state exists.',
+      description:
+        'Restore this saved cluster of one quick node, such as one from GET /saved of a control API, unless the file of --state exists.',
     },
     { name: 'tls-san', type: 'list', description: "Additional names and addresses for the API server's certificate." },
     {
@@ -107,7 +108,11 @@ export function rangesOfOptions(options: Options): ClusterRanges {
   return rangesOf({ podNetworkCidr: list('pod-network-cidr'), serviceCidr: list('service-cidr') });
 }
 
+export function givenArgs(options: Options): readonly ComponentArg[] {
+  return JSON.parse(options.string('extra-args')) as readonly ComponentArg[];
+}
+
 export function extraArgsOf(options: Options): readonly ComponentArg[] {
-  const extraArgs = JSON.parse(options.string('extra-args')) as readonly ComponentArg[];
+  const extraArgs = givenArgs(options);
   return options.bool('fast-timers') ? [...fastTimersArgs, ...extraArgs] : extraArgs;
 }

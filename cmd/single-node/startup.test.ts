@@ -9,7 +9,7 @@ const host = new SimulatedHost();
 const { recordingPart, replaceParts } = partRecorder(host);
 const askedFor = new Set<string>();
 let stopping = new AbortController();
-let handlers: Promise<{ save: () => unknown }>;
+let handlers: Promise<{ parts: { save: (file: string) => unknown } }>;
 
 function asyncPart(name: string, members?: object): (...args: unknown[]) => Promise<object> {
   return async (...args) => recordingPart(name, members)(...args);
@@ -69,8 +69,8 @@ replaceParts({
   'client/connect-client': { connectClient: () => ({ raw, close: recordingPart('close the client') }) },
   'client/watch-until': { watchUntil },
   'kubeadm/connections/send-request': { sendRequest },
-  'embedded/admin-certificate': { adminCertificateOf: () => ({ prepare: () => Promise.resolve() }) },
-  'embedded/control-plane': {
+  'libraries/embedded/admin-certificate': { adminCertificateOf: () => ({ prepare: () => Promise.resolve() }) },
+  'libraries/embedded/control-plane': {
     startControlPlane(options: object, extensions: { onStarted: (internals: object) => void }) {
       extensions.onStarted({});
       const controlPlane = {
@@ -81,12 +81,12 @@ replaceParts({
       return asyncPart('startControlPlane', controlPlane)(options, extensions);
     },
   },
-  'embedded/identity': {
+  'libraries/embedded/identity': {
     tokenKeyOf: () => ({ privateKey: 'new token key' }),
     createIdentity: { ca: { certPem: 'CA' }, issue: recordingPart('issue', { certPem: 'certificate', keyPem: 'key' }) },
   },
-  'images/registry/layout-registry': { layoutRegistry: {} },
-  'cluster/modes/quick/node/local-images': {
+  'cluster/images/registry/layout-registry': { layoutRegistry: {} },
+  'node/images/local-images': {
     LocalImages: {
       places: { layout: 'layout' },
       start: recordingPart('list the built-in images'),
@@ -94,31 +94,36 @@ replaceParts({
       collector: () => ({ name: 'build collector' }),
     },
   },
-  'cluster/modes/quick/node/add-ons': {
+  'node/quick/add-ons': {
     createMetricsServer: {},
     ensureCurrentAddOns: partWithoutFindings('ensureCurrentAddOns'),
     ingressInstaller: { name: 'ingress installer' },
   },
-  'cluster/modes/quick/container/prepare-container': { prepareContainer: {} },
-  'host-network/forwarding/forward-services': { ServiceForwarder: {} },
-  'cluster/modes/quick/node/node-checkpoints': {
-    NodeCheckpoints: { agent: { name: 'checkpoint agent' }, discardFormer: recordingPart('discard former snapshots') },
+  'node/container/prepare-container': { prepareContainer: {} },
+  'cluster/network/forwarding/forward-services': { ServiceForwarder: {} },
+  'node/quick/node-checkpoints': {
+    NodeCheckpoints: {
+      agent: { name: 'checkpoint agent' },
+      discardFormer: recordingPart('discard former checkpoints'),
+      inTurn: (work: () => unknown) => work(),
+    },
   },
-  'cluster/modes/quick/node/control-server': {
+  'node/quick/control-server': {
     // It starts at the same time as other steps, so it is recorded in a file.
     ControlServer: function (address: unknown, _actions: object, ready: typeof handlers) {
       host.files.write('/run/control-address', String(address));
       handlers = ready;
     },
   },
-  'snapshot/node/expected-workloads': { waitForExpected: partWithoutFindings('waitForExpected') },
-  'snapshot/node/state-writer': { StateWriter: { write: asyncPart('write the state') }, reserveRevisions: {} },
-  'snapshot/node/open-node': {
-    openNode: { ...saved, keys: savedKeys },
+  'node/saved/expected-workloads': { waitForExpected: partWithoutFindings('waitForExpected') },
+  'node/saved/state-writer': { StateWriter: { write: asyncPart('write the state') }, reserveRevisions: {} },
+  'node/saved/open-node': {
+    openStateFile: { ...saved, keys: savedKeys },
+    openSavedNode: { ...saved, keys: savedKeys },
     restoreVolumesAndImages: asyncPart('restoreVolumesAndImages'),
   },
-  'snapshot/node/relocate-objects': { requireServiceRanges: {} },
-  'snapshot/node/save-node': { saveNode: {} },
+  'node/saved/relocate-objects': { requireServiceRanges: {} },
+  'node/saved/save-node': { saveNode: {} },
 });
 replaceExports('base/lifecycle', {
   async runServices(services: readonly { readonly name?: string }[]) {
@@ -145,7 +150,7 @@ async function setUp(): Promise<TranscriptCommands> {
       stopping = new AbortController();
       await host.run(() => main(args));
     },
-    save: async () => (await handlers).save(),
+    save: async () => (await handlers).parts.save('/saved.tar'),
   };
 }
 

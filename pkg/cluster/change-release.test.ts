@@ -22,9 +22,9 @@ async function runningCluster(changes: Partial<ClusterRecord>): Promise<LocalClu
       const backend = fakeBackend(context, states);
       return {
         ...backend,
-        async finishStart(request) {
+        async start(request) {
           calls.push(request.needsUpgrade === true ? 'start and upgrade' : 'start');
-          const started = await backend.finishStart(request);
+          const started = await backend.start(request);
           if (failsToStart) throw new Error('kubeadm failed');
           return started;
         },
@@ -56,9 +56,9 @@ describe.each([
       () => cluster.status(),
       () => cluster.start({}, { workers: 3 }),
       () => cluster.reset(),
-      () => cluster.load([]),
-      () => cluster.save('file'),
-      () => cluster.rollback('name'),
+      () => cluster.service.loadImages({ sources: [] }),
+      () => cluster.service.save({ file: 'file' }),
+      () => cluster.service.rollback({ name: 'name' }),
       () => cluster.fork(async () => undefined),
     ];
     for (const command of commands) {
@@ -78,7 +78,7 @@ describe.each([
     const cluster = await runningCluster(changes);
     await cluster.upgrade();
     await cluster.upgrade();
-    expect(calls).toEqual(['stop', 'start and upgrade', 'upgrade to this build']);
+    expect(calls).toEqual(['stop', 'start and upgrade', 'start', 'upgrade to this build']);
     expect(cluster.record).toMatchObject(ownRelease);
   });
 
@@ -109,11 +109,11 @@ describe.each([
 
 test('after a rebuild, commands work, and only an upgrade of Coxswain restarts the cluster', async () => {
   const cluster = await runningCluster({ build: 'another' });
-  await cluster.load([]);
+  await cluster.service.loadImages({ sources: [] });
   await cluster.start();
   await cluster.upgrade('1.36');
   await cluster.upgrade();
-  expect(calls).toEqual(['start', 'upgrade to 1.36', 'stop', 'start and upgrade']);
+  expect(calls).toEqual(['start', 'start', 'upgrade to 1.36', 'stop', 'start and upgrade']);
 });
 
 test('a cluster with later migrations keeps running through an upgrade, but stops and is deleted', async () => {

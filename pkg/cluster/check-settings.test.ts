@@ -14,7 +14,8 @@ import { LocalCluster } from './cluster.ts';
 import { fakeBackend, quietHost } from './testing/fake-backend.ts';
 import type { ClusterBackend, BackendContext } from './drivers/backend.ts';
 import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
-import { checkContainerSettings } from './drivers/docker/docker-backend.ts';
+import { DockerBackend } from './drivers/docker/docker-backend.ts';
+import type { EngineObjects } from './drivers/docker/engine-objects.ts';
 import { copyFlagFiles, withMountedDirectories, withoutGonePaths } from './host/host-paths.ts';
 import type { DriverName } from './model/contracts/driver-features.ts';
 
@@ -37,13 +38,15 @@ function rig(driver: DriverName = 'namespaces') {
   const backendOf = (context: BackendContext): ClusterBackend => {
     const { spec, stateDirectory } = context;
     const fake = fakeBackend(context, states);
+    const real: ClusterBackend =
+      driver === 'docker' ? new DockerBackend(context, {} as EngineObjects) : new NamespacesBackend(context);
     return {
       ...fake,
-      check: () => (driver === 'docker' ? checkContainerSettings(spec) : new NamespacesBackend(context).check()),
-      finishStart: async (request) => {
+      check: (request) => real.check(request),
+      start: async (request) => {
         await copyFlagFiles(request.recorded, stateDirectory);
         boots.push(withoutGonePaths(spec, stateDirectory).spec);
-        return fake.finishStart(request);
+        return fake.start(request);
       },
     };
   };

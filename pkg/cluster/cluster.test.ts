@@ -33,7 +33,7 @@ test('a creation that failed before kubeadm wrote its manifests resumes with oth
 test('a reset keeps the later version of a snapshot that only the back end can see', async () => {
   const requested: unknown[] = [];
   const host = hostWith((context) => ({
-    finishStart: async ({ changes }) => {
+    start: async ({ changes }) => {
       requested.push(changes.kubernetesVersion);
       return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
     },
@@ -54,11 +54,11 @@ test('images can be loaded for the next cluster of a directory that has built it
     directory,
     hostWith(() => ({})),
   );
-  await expect(cluster.load(['a.tar'])).rejects.toThrow('no cluster is up');
+  await expect(cluster.service.loadImages({ sources: ['a.tar'] })).rejects.toThrow('no cluster is up');
   mkdirSync(layoutOf(directory), { recursive: true });
-  await expect(cluster.load(['a.tar'])).resolves.toEqual([]);
+  await expect(cluster.service.loadImages({ sources: ['a.tar'] })).resolves.toEqual([]);
   states.set(directory, 'stopped');
-  await expect(cluster.load(['a.tar'])).rejects.toThrow('the cluster is not running');
+  await expect(cluster.service.loadImages({ sources: ['a.tar'] })).rejects.toThrow('the cluster is not running');
 });
 
 test('the flags describe a Vagrant cluster of release 1.36.0, which has no record', async () => {

@@ -1,22 +1,20 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import type { Readable } from 'node:stream';
 import { advice, coxswain } from '../base/advice.ts';
 import { must } from '../base/assert.ts';
 import { SystemClock } from '../base/clock.ts';
 import { attempt, errorMessage } from '../base/errors.ts';
 import { setDisposable } from '../base/files/disposable-files.ts';
 import { shellArgument } from '../base/shell/quote.ts';
-import type { BuildRequest, BuiltImage } from './builder/build-request.ts';
-import { requireCheckpointName, type CheckpointAction } from './checkpoint/contracts.ts';
 import { ClusterError, notRunningError } from './model/contracts/cluster-error.ts';
 import { Progress } from './model/contracts/progress.ts';
 import { hostnameOfNode } from './model/contracts/topology.ts';
-import { requireFeatures, type DriverFeature } from './model/contracts/driver-features.ts';
+import { requireFeature, type DriverFeature } from './model/contracts/driver-features.ts';
 import { internalServer } from './model/contracts/internal-server.ts';
 import { changedLoopbackPorts, type LoopbackChange } from './model/settings/loopback-change.ts';
 import { clustersDirectory } from './home-directories.ts';
 import type { DownOptions, StopOptions } from './model/contracts/node.ts';
-import type { SnapshotOptions } from './model/contracts/workload-cluster.ts';
 import { freePort } from './host/free-port.ts';
 import { stopIgnoringEmptyState, stopIgnoringStateInGit } from './host/git-ignore.ts';
 import { protectStateDirectory } from './host/private-state.ts';
@@ -37,7 +35,6 @@ import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
 import {
   type ClusterHost,
-  type SaveResult,
   type ClusterBackend,
   type ClusterStatus,
   type StartedCluster,
@@ -53,10 +50,8 @@ import { reportFullDisk } from './model/state/disk-full.ts';
 import { profiles } from './model/settings/profiles.ts';
 import { isOfflineEnvironment, type HostMount } from './model/config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
-import type { RemovedImage } from './images/image-manager.ts';
-import type { ListedImage } from './images/list-images.ts';
-import type { LoadedImage } from './images/load-images.ts';
-import type { PrunedImages } from './images/retention/unused-images.ts';
+import type { LoadLayout } from './builder/build-request.ts';
+import { callOperation, forwardingService, type OperationName, operationRules } from './service/cluster-service.ts';
 import { runPlan } from './start.ts';
 import { changeRelease, requireOwnNodes, type ReleaseChange } from './change-release.ts';
 import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';
@@ -121,6 +116,8 @@ async function stopPodsWithin(limitMs: number, backend: ClusterBackend, { bundle
  */
 export class LocalCluster {
   readonly stateDirectory: string;
+  /** The operations on the running cluster. Each takes the lock that it needs. */
+  readonly service = forwardingService((name, params, body) => this.#operate(name, params, body));
   readonly #host: ClusterHost;
   readonly #requested: ClusterSpec;
   #isLocked = false;
@@ -190,8 +187,9 @@ export class LocalCluster {
         await writeRecord(this.stateDirectory, { ...record, spec: changed, upgradingTo });
       },
     };
-    const context = { stateDirectory: this.stateDirectory, spec, host: this.#host, versions, migrateDisks };
-    return backendOfAnyRelease(context);
+    const { stateDirectory } = this;
+    const loadBuiltImage: LoadLayout = (layout) => this.service.loadImages({ sources: [layout] });
+    return backendOfAnyRelease({ stateDirectory, spec, host: this.#host, versions, migrateDisks, loadBuiltImage });
   }
 
   async status(): Promise<ClusterStatus> {
@@ -258,7 +256,7 @@ export class LocalCluster {
 
   /** The URL at which the pods of the user's other clusters reach the API server. */
   get internalServer(): string {
-    requireFeatures(this.spec.driver, 'kubeconfig --internal');
+    requireFeature(this.spec, 'kubeconfig --internal');
     const { dir: directory, base: name } = path.parse(this.stateDirectory);
     if (directory === clustersDirectory(this.#host.env)) return internalServer(name);
     throw new OptionError(
@@ -281,14 +279,17 @@ export class LocalCluster {
     const { record, stateDirectory } = this;
     const host = this.#host;
     const request = { profile: profiles.library, ...options, action, changes };
-    const present = await this.open(withChanges(record?.spec ?? completeSpec({}), { driver: changes.driver }));
-    if (action === 'reset') present.require('reset');
+    const presentSpec = withChanges(record?.spec ?? completeSpec({}), { driver: changes.driver });
+    const present = await this.open(presentSpec);
+    if (action === 'reset') requireFeature(presentSpec, 'reset');
     const observed = await observeCluster(stateDirectory, await present.status(), record, request, host);
     const plan = planCluster(record, request, observed);
     const backend = await this.open(plan.spec);
     const run = { stateDirectory, plan, request, observed, backend, host };
     const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.discard(options));
-    if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
+    // The upgrade of a running cluster may be what repairs its workloads.
+    const mayBeRepaired = action === 'upgrade' && observed.state === 'running';
+    if (notReady !== undefined && !mayBeRepaired) throw new WorkloadsNotReadyError(notReady);
     // A cluster whose containers were removed still has its record, and its data.
     const foundState = observed.state === 'none' && plan.existing !== undefined ? 'stopped' : observed.state;
     return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice, foundState };
@@ -357,7 +358,7 @@ export class LocalCluster {
   /** Returns the back end of a running cluster that has a feature. */
   async #running(feature: DriverFeature): Promise<ClusterStatus & { readonly backend: ClusterBackend }> {
     const backend = await this.open();
-    backend.require(feature);
+    requireFeature(this.spec, feature);
     const status = await backend.status();
     // Images can be loaded in advance, for the nodes that the directory will get.
     const needsNodes = (feature !== 'load' && feature !== 'image') || !existsSync(layoutOf(this.stateDirectory));
@@ -375,98 +376,24 @@ export class LocalCluster {
   upgrade(kubernetesVersion?: KubernetesVersion): Promise<void> {
     return this.locked(async () => {
       const wanted = kubernetesVersion ?? this.record?.upgradingTo;
-      if (wanted !== undefined) (await this.#openAnyRelease()).require('upgrade --kubernetes-version');
+      if (wanted !== undefined) requireFeature(this.spec, 'upgrade --kubernetes-version');
       await this.#changeRelease(wanted === undefined ? 'other build' : 'other release');
-      const backend = await this.open();
-      const { state } = await backend.status();
-      if (state === 'none' && this.creation !== 'complete')
+      if (this.creation !== 'complete' && (await this.status()).state === 'none')
         throw new ClusterError('not-up', 'no cluster is up', advice`run ${coxswain('create')}`);
-      const needsUpgrade = this.record?.needsUpgrade === true;
-      if (needsUpgrade || state !== 'running') {
-        const started = await this.start();
-        if (wanted !== undefined || !needsUpgrade) await started.backend.upgrade(wanted);
-        return;
-      }
-      for (const warning of await backend.check()) this.#host.print(advice`Warning: ${warning}`);
-      await backend.upgrade(wanted);
+      await this.#run('upgrade', { kubernetesVersion: wanted }, {});
     });
   }
 
-  #withImages<T>(feature: DriverFeature, use: (backend: ClusterBackend) => Promise<T>): Promise<T> {
-    return this.locked(async () => use((await this.#running(feature)).backend), { isShared: true });
-  }
-
-  /** Copies images to every node, and to nodes that are added later. Stopped nodes would keep their old images. */
-  load(sources: readonly string[]): Promise<readonly LoadedImage[]> {
-    const { progress } = this.#host;
-    return this.#withImages('load', (backend) =>
-      progress.loggedPhase('images loaded', (detail) => backend.load(sources, detail)),
-    );
-  }
-
-  listImages(): Promise<readonly ListedImage[]> {
-    return this.#withImages('image', (backend) => backend.listImages());
-  }
-
-  tagImage(reference: string, newName: string): Promise<LoadedImage> {
-    const { progress } = this.#host;
-    return this.#withImages('image', (backend) =>
-      progress.loggedPhase('image tagged', (detail) => backend.tagImage(reference, newName, detail)),
-    );
-  }
-
-  removeImages(references: readonly string[], { force = false } = {}): Promise<readonly RemovedImage[]> {
-    const { progress } = this.#host;
-    return this.#withImages('image', (backend) =>
-      progress.loggedPhase('images removed', (detail) => backend.removeImages(references, force, detail)),
-    );
-  }
-
-  pruneImages(cacheBytesMax: number): Promise<PrunedImages> {
-    const { progress } = this.#host;
-    return this.#withImages('image', (backend) =>
-      progress.loggedPhase('unused images', (detail) => backend.pruneImages(cacheBytesMax, detail)),
-    );
-  }
-
-  /** Builds a Dockerfile, and loads the image. Only the load takes the lock. */
-  async build(request: BuildRequest): Promise<BuiltImage> {
-    const { backend } = await this.#running('image build');
-    const building = must(
-      backend.build?.(request, (layout) => this.load([layout])),
-      'a back end with this feature builds',
-    );
-    return reportFullDisk(this.stateDirectory, building);
-  }
-
-  save(file: string): Promise<SaveResult> {
-    return this.locked(async () => {
-      const backend = await this.#openForCopy('save');
-      requireWritable(file);
-      return backend.save(file);
-    });
-  }
-
-  /** Records the objects and volumes of the running cluster. It replaces a checkpoint with the same name. */
-  checkpoint(name: string, { restartPods = true }: SnapshotOptions = {}): Promise<void> {
-    return this.#withCheckpoint(restartPods ? 'take' : 'take and keep pods', name);
-  }
-
-  /** Returns to a checkpoint without restarting the nodes, and resolves when what was ready is ready again. */
-  rollback(name: string, { keepsNewImages = false } = {}): Promise<void> {
-    return this.#withCheckpoint(keepsNewImages ? 'roll back and keep new images' : 'roll back', name);
-  }
-
-  deleteCheckpoint(name: string): Promise<void> {
-    return this.#withCheckpoint('delete', name);
-  }
-
-  async #withCheckpoint(action: CheckpointAction, name: string): Promise<void> {
-    requireCheckpointName(name);
-    await this.locked(async () => {
-      const backend = await this.#openForCopy(action.startsWith('roll back') ? 'rollback' : 'checkpoint');
-      await must(backend.checkpoint?.(action, name), 'a back end with this feature has checkpoints');
-    });
+  #operate(name: OperationName, params: object, body?: Readable): Promise<unknown> {
+    const { feature, lock, writesFile } = operationRules[name];
+    const run = async (): Promise<unknown> => {
+      const backend = lock === 'exclusive' ? await this.#openForCopy(feature) : (await this.#running(feature)).backend;
+      if (writesFile) requireWritable((params as { readonly file: string }).file);
+      const service = must(await backend.connect?.(), 'a driver with this feature has the service');
+      return callOperation(service, name, params, body);
+    };
+    if (lock === 'none') return reportFullDisk(this.stateDirectory, run());
+    return this.locked(run, { isShared: lock === 'shared' });
   }
 
   /** A save needs all nodes, and one Kubernetes version. */

@@ -42,10 +42,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
       if (state.failure !== undefined) throw state.failure;
       return started;
     };
-    const require = (feature: string): void => {
-      if (spec.driver === 'vagrant') throw new Error(`${feature} is missing`);
-    };
-    return { ...fake, finishStart: (request) => fake.finishStart(request).then(finish), require };
+    return { ...fake, start: (request) => fake.start(request).then(finish) };
   };
   return { clusters: new Clusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }

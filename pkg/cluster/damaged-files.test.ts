@@ -57,7 +57,7 @@ describe.each([
 
   test.each(['sandbox/nodes.json', 'sandbox/quick.json'])('%s: a start names it, and boots nothing', async (name) => {
     damage(name);
-    const start = jest.spyOn(NamespacesBackend.prototype, 'provideDisks').mockRejectedValue(new Error('booted'));
+    const start = jest.spyOn(NamespacesBackend.prototype, 'start').mockRejectedValue(new Error('booted'));
     await expect(
       clustersWith()
         .start('dev')
@@ -76,7 +76,9 @@ test('a cluster with a writable mount is deleted even if it cannot stop its pods
 
 test('a save names a damaged root filesystem', async () => {
   const backend = await clustersWith().open('dev').open();
-  await expect(backend.save(inCluster('a.tar'))).rejects.toThrow(/root filesystem .* is damaged/);
+  await expect((await backend.connect?.())?.save({ file: inCluster('a.tar') })).rejects.toThrow(
+    /root filesystem .* is damaged/,
+  );
 });
 
 test.each([

@@ -24,8 +24,8 @@ import { ownRelease } from './migrations/release.ts';
 
 export interface ClusterRequest
   extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force' | 'recoversEtcd'> {
-  /** `start` creates the cluster unless it exists. */
-  readonly action: 'start' | 'fork' | 'reset';
+  /** `start` creates the cluster unless it exists. `upgrade` is a start that also moves running nodes to this build. */
+  readonly action: 'start' | 'upgrade' | 'fork' | 'reset';
   readonly profile: Profile;
   /** Settings from the record of another cluster, such as the source of a fork. A new cluster takes them unchecked. */
   readonly inherited?: ClusterSpec | undefined;
@@ -95,7 +95,7 @@ function describesNodes(record: ClusterRecord, { state }: ObservedState): boolea
 }
 
 function planName({ action, from }: ClusterRequest, existing: ClusterRecord | undefined): Plan['name'] {
-  if (action !== 'start') return action;
+  if (action === 'fork' || action === 'reset') return action;
   if (from !== undefined) return 'restore';
   return existing === undefined ? 'create' : 'start';
 }

@@ -11,12 +11,7 @@ import type { Plan } from './plan.ts';
 const stepNames = [
   'checkSettings',
   'recordSettings',
-  'provideDisks',
-  'bootNodes',
-  'startControlPlane',
-  'joinNodes',
-  'waitUntilReady',
-  'finishStart',
+  'startNodes',
   'publishPorts',
   'completeRecord',
   'changeVersion',

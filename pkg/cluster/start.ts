@@ -7,6 +7,7 @@ import { configMaps } from '../client/resources.ts';
 import type { ClusterBackend, ClusterHost, StartedCluster, StartRequest } from './drivers/backend.ts';
 import { connectAdmin } from './readiness/admin-client.ts';
 import { ClusterError, isNodeFailure } from './model/contracts/cluster-error.ts';
+import { requireFeature } from './model/contracts/driver-features.ts';
 import { ignoreStateInGit } from './host/git-ignore.ts';
 import { checkFlagFiles, checkMountPoints } from './host/host-paths.ts';
 import { stepRunner } from './host/step-runner.ts';
@@ -24,8 +25,6 @@ import {
   writePortMappings,
 } from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
-import type { Bootstrap } from './modes/bootstrap.ts';
-import { workloadsNotReady } from './readiness/wait-for-pods.ts';
 
 /** What a run of a plan needs. */
 interface PlanRun {
@@ -42,18 +41,17 @@ function warn(host: ClusterHost, warnings: readonly Advice[]): void {
 }
 
 /** Throws if a cluster cannot start with its settings, before anything is created or stopped. */
-async function checkSettings({ plan, request, observed, backend, host }: PlanRun): Promise<void> {
+async function checkSettings(run: PlanRun): Promise<void> {
+  const { plan, observed, backend, host } = run;
   const { name, spec, before, existing, version } = plan;
-  if (name === 'restore') backend.require('--from');
-  if (request.from !== undefined && request.changes.kubernetesVersion !== undefined)
-    await backend.checkSavedCluster?.(request.from, request.changes.kubernetesVersion);
+  if (name === 'restore') requireFeature(spec, '--from');
   const hasOtherVersion = version !== undefined && version !== before?.kubernetesVersion;
   if (existing !== undefined && observed.state !== 'none' && name !== 'reset' && hasOtherVersion)
-    backend.require('upgrade --kubernetes-version');
+    requireFeature(spec, 'upgrade --kubernetes-version');
   checkConflicts(spec, before);
   if (before === undefined) checkFlagFiles(spec);
   if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
-  const warnings = await backend.check();
+  const warnings = await backend.check(startRequest(run));
   // A cluster whose creation is resumed may hold these two itself.
   if (existing !== undefined) await requireFreePorts(spec, [existing.spec.apiPort, existing.spec.registryPort]);
   const isActive = observed.state === 'running' || observed.holdsApiPort === true;
@@ -110,6 +108,11 @@ async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster
 async function changeVersion(run: PlanRun, { versions }: StartedCluster): Promise<void> {
   const { plan, request, backend } = run;
   const { kubernetesVersion = plan.spec.kubernetesVersion, upgradingTo } = versions;
+  if (request.action === 'upgrade') {
+    const hasUpgraded = plan.version === undefined && startRequest(run).needsUpgrade === true;
+    if (!hasUpgraded) await backend.upgrade(plan.version);
+    return;
+  }
   if (plan.version === undefined) return;
   // A reset keeps the later version of a saved cluster. The plan has not seen one that is in a container.
   if (request.changes.kubernetesVersion === undefined && isAtLeast(kubernetesVersion, plan.version)) return;
@@ -126,37 +129,15 @@ function startRequest({ plan, request }: PlanRun): StartRequest {
 /** The steps of every plan. Each is idempotent, so a second run completes whatever is missing. */
 async function runSteps(run: PlanRun): Promise<StartedCluster> {
   const { stateDirectory, backend, host } = run;
-  const request = startRequest(run);
   const step = stepRunner(stateDirectory, host.signal);
-  let bootstrap: Bootstrap | undefined;
-  try {
-    await step(() => checkSettings(run));
-    ignoreStateInGit(stateDirectory);
-    await step(() => recordSettings(run));
-    await step(async () => backend.provideDisks?.(request));
-    await step(async () => (bootstrap = await backend.bootNodes?.(request)));
-    await step(async () => bootstrap?.startControlPlane());
-    await step(async () => bootstrap?.joinNodes());
-    const notReady = await step(async () => bootstrap && workloadsNotReady(bootstrap.waitUntilReady()));
-    const started = await step(() => backend.finishStart(request, notReady));
-    await step(() => publishPorts(run));
-    await step(() => completeRecord(run, started));
-    await step(() => changeVersion(run, started));
-    return started;
-  } finally {
-    bootstrap?.close?.();
-    await backend.close?.();
-  }
-}
-
-/** A start trusts the build of the nodes that the user's clusters share. Only a failure makes it look for damage. */
-function runStepsOnIntactBuild(run: PlanRun): Promise<StartedCluster> {
-  const { backend, host } = run;
-  return runSteps(run).catch(async (err: unknown) => {
-    if (host.signal?.aborted === true || (await backend.hasDamagedBuild?.()) !== true) throw err;
-    warn(host, ["the nodes' software in the cache is damaged, so it is built again"]);
-    return runSteps(run);
-  });
+  await step(() => checkSettings(run));
+  ignoreStateInGit(stateDirectory);
+  await step(() => recordSettings(run));
+  const started = await step(() => backend.start(startRequest(run)));
+  await step(() => publishPorts(run));
+  await step(() => completeRecord(run, started));
+  await step(() => changeVersion(run, started));
+  return started;
 }
 
 /**
@@ -168,7 +149,7 @@ export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promis
   const { signal, print } = run.host;
   try {
     // The disk is no longer full after the cleanup.
-    return await reportFullDisk(stateDirectory, runStepsOnIntactBuild(run));
+    return await reportFullDisk(stateDirectory, runSteps(run));
   } catch (err) {
     // Ctrl+C also reaches child processes, whose failure is then not the cause.
     const cause: unknown = signal?.aborted === true ? signal.reason : err;

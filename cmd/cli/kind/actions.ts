@@ -138,7 +138,7 @@ async function isOnlyInCluster(reference: string, cluster: LocalCluster): Promis
   const name = fullImageName(reference);
   if (name === undefined || (await inspectEngineImage(reference, process.env)) !== undefined) return false;
   // The load explains a cluster that cannot list its images.
-  const images = await cluster.listImages().catch(() => []);
+  const images = await cluster.service.listImages().catch(() => []);
   return images.some((image) => image.name === name && image.source === 'loaded');
 }
 

@@ -2,11 +2,13 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { advice, coxswain } from '../../../pkg/base/advice.ts';
+import { requireCheckpointName } from '../../../pkg/cluster/checkpoint/contracts.ts';
 import { unknownCheckpointError } from '../../../pkg/cluster/checkpoint/stored/checkpoint-storage.ts';
 import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
 import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/drivers/backend.ts';
 import { ClusterError } from '../../../pkg/cluster/model/contracts/cluster-error.ts';
-import { requireFeatures } from '../../../pkg/cluster/model/contracts/driver-features.ts';
+import { type ClusterParts, type ClusterService, localService } from '../../../pkg/cluster/service/cluster-service.ts';
+import type { ImageManager } from '../../../pkg/cluster/images/image-manager.ts';
 import type { ClusterNode, ForwardedPort } from '../../../pkg/cluster/model/contracts/node.ts';
 import type { NodeSpec } from '../../../pkg/cluster/model/contracts/topology.ts';
 import { completeSpec, plannedNodes } from '../../../pkg/cluster/model/settings/resolve.ts';
@@ -52,36 +54,38 @@ function recordingNode({ name, hostname, ip }: NodeSpec, note: Note): PoweredNod
   return node;
 }
 
-type ImageMethods = Pick<
-  ClusterBackend,
-  'load' | 'build' | 'openBuildEngine' | 'listImages' | 'tagImage' | 'removeImages' | 'pruneImages'
->;
-
-function imageMethods({ host, spec, stateDirectory }: BackendContext, note: Note): ImageMethods {
+function imageParts(context: BackendContext, note: Note): Pick<ClusterParts, 'images' | 'builder'> {
+  const { host, spec, stateDirectory } = context;
   const loaded = (name: string) => ({ name, digest, replacedOn: name.includes('used') ? ['m-k8s'] : [] });
   const listed = { id: digest, digest, bytes: 3_000_000, source: 'loaded' } as const;
-  return {
-    load: (sources) => note('load', sources).then(() => sources.map(loaded)),
-    async build(request, load) {
-      host.print('STEP 1');
-      await note('build', request);
-      return { id: digest, loaded: await load('built-layout') };
-    },
-    openBuildEngine: async () => ({
-      socket: `${stateDirectory}/docker.sock`,
-      ...(spec.driver === 'namespaces' && { clientDirectory: `${stateDirectory}/cache/builder/bin` }),
-    }),
-    listImages: async () => [
+  const images: Pick<ImageManager, 'load' | 'list' | 'tag' | 'prune' | 'remove'> = {
+    load: (sources) => note('load', sources).then(() => sources.map(String).map(loaded)),
+    list: async () => [
       { ...listed, name: 'app:1', nodes: ['m-k8s', 'w1-k8s'] },
       { ...listed, name: 'app:1', nodes: ['w1-k8s'] },
       { ...listed, name: `app@${digest}`, nodes: [] },
       { ...listed, name: 'pause:1', source: 'built-in', nodes: ['m-k8s', 'w1-k8s'] },
     ],
-    tagImage: (reference, name) => note('tagImage', reference, name).then(() => loaded(name)),
-    pruneImages: () => note('pruneImages').then(() => ({ names: ['app:1'], bytes: 3_000_000 })),
-    async removeImages(references, force) {
+    tag: (reference, name) => note('tagImage', reference, name).then(() => loaded(name)),
+    prune: () => note('pruneImages').then(() => ({ names: ['app:1'], bytes: 3_000_000 })),
+    async remove(references, force) {
       await note('removeImages', references, { force });
       return references.map((name) => ({ name, isStillNeeded: name.includes('used') }));
+    },
+  };
+  return {
+    images: async () => images as ImageManager,
+    builder: {
+      async build(request) {
+        host.print('STEP 1');
+        await note('build', request);
+        return { id: digest, loaded: await context.loadBuiltImage('built-layout') };
+      },
+      open: async () => ({
+        socket: `${stateDirectory}/docker.sock`,
+        ...(spec.driver === 'namespaces' && { clientDirectory: `${stateDirectory}/cache/builder/bin` }),
+      }),
+      forgetImages: async () => undefined,
     },
   };
 }
@@ -142,6 +146,32 @@ export class RecordingBackends {
     await stateFiles.kubeconfig.write(stateDirectory, adminKubeconfigText(`https://127.0.0.1:${spec.apiPort}`));
   }
 
+  #service(context: BackendContext, note: Note): ClusterService {
+    const { spec, host } = context;
+    const recordCheckpoint = (operation: string) => async (params: { readonly name: string }) => {
+      requireCheckpointName(params.name);
+      if (this.#fails('checkpoint-file')) throw unknownCheckpointError(params.name, []);
+      await note(operation, params);
+    };
+    const parts: ClusterParts = {
+      ...imageParts(context, note),
+      listImageUsers: async () => [],
+      withAgents: async () => undefined,
+      save: async (file) => {
+        await note('save', file);
+        const manifest = { nodes: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };
+        this.#host.files.write(file, JSON.stringify(manifest));
+        return { bytes: 3 * 2 ** 20, pausedMs: 40 };
+      },
+    };
+    return {
+      ...localService(parts, host.progress),
+      checkpoint: recordCheckpoint('checkpoint'),
+      rollback: recordCheckpoint('rollback'),
+      deleteCheckpoint: recordCheckpoint('deleteCheckpoint'),
+    };
+  }
+
   open(context: BackendContext): ClusterBackend {
     const { stateDirectory, spec, versions } = context;
     const label = stateDirectory.includes('/clusters/') ? path.basename(stateDirectory) : stateDirectory;
@@ -153,7 +183,6 @@ export class RecordingBackends {
     const nodes = (): readonly PoweredNode[] => this.#nodes.get(stateDirectory) ?? [];
     const dashboardUrl = spec.driver === 'namespaces' ? 'http://127.0.0.1:40000/dashboard/' : undefined;
     const backend: ClusterBackend = {
-      ...imageMethods(context, note),
       status: async () => {
         if (!this.#nodes.has(stateDirectory)) return { state: 'none', nodes: [] };
         const isRunning = nodes().some(({ isUp }) => isUp);
@@ -164,10 +193,12 @@ export class RecordingBackends {
         ...this.servicePorts,
         ...this.#requestedPorts(stateDirectory),
       ],
-      require: (feature) => requireFeatures(spec.driver, feature),
-      check: async () => (this.#fails('check') ? ['a setting is unusable'] : []),
-      checkSavedCluster: (file, version) => note('checkSavedCluster', file, version),
-      finishStart: async (request) => {
+      check: async ({ from, changes: { kubernetesVersion } }) => {
+        if (from !== undefined && kubernetesVersion !== undefined)
+          await note('checkSavedCluster', from, kubernetesVersion);
+        return this.#fails('check') ? ['a setting is unusable'] : [];
+      },
+      start: async (request) => {
         await this.#boot(context, request, note);
         if (request.recoversEtcd === true) await note('recoverEtcd');
         return {
@@ -187,16 +218,7 @@ export class RecordingBackends {
         await note('delete', { driver: spec.driver, ...options });
         this.#nodes.delete(stateDirectory);
       },
-      checkpoint: async (action, name) => {
-        if (this.#fails('checkpoint-file')) throw unknownCheckpointError(name, []);
-        await note('checkpoint', { action, name });
-      },
-      save: async (file) => {
-        await note('save', file);
-        const manifest = { nodes: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };
-        this.#host.files.write(file, JSON.stringify(manifest));
-        return { bytes: 3 * 2 ** 20, pausedMs: 40 };
-      },
+      connect: async () => this.#service(context, note),
       async upgrade(version) {
         await versions.write({ upgradingTo: version });
         await note('upgrade', version);

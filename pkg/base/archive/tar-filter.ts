@@ -8,6 +8,12 @@ export interface TarRules {
   readonly bytesMax?: number;
   /** Whether this relative, normalized path must be a regular file or a directory. */
   readonly mustBePlain?: (path: string) => boolean;
+  /** Moves each entry to another relative path. The other rules apply to that one. */
+  readonly rename?: (path: string) => string;
+  /** Selects entries by their relative paths, before `rename`. */
+  readonly includes?: (path: string, entry: ArchiveMember) => boolean;
+  /** Set if the result is stored, and not extracted, so that its paths may have any length. */
+  readonly isStored?: boolean;
 }
 
 /** Names of the links that shorten long paths. Remove them from the target directory after the extraction. */
@@ -115,7 +121,7 @@ class Shortcuts {
 }
 
 /** The character device 0:0, by which an overlay marks a deleted file. It cannot be opened. */
-const isWhiteout = ({ type, block }: ArchiveMember): boolean =>
+export const isWhiteout = ({ type, block }: ArchiveMember): boolean =>
   type === '3' && block.subarray(329, 345).every((byte) => [0, 0x20, 0x30].includes(byte));
 
 function componentsOf(name: string, strip: number): readonly string[] {
@@ -131,16 +137,25 @@ function componentsOf(name: string, strip: number): readonly string[] {
  * symbolic link from the archive, or violates the rules. Headers are re-encoded, so that tar sees only validated data.
  */
 export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules = {}): AsyncGenerator<Buffer> {
-  const { stripComponents = 0, bytesMax = Infinity, mustBePlain } = rules;
+  const { stripComponents = 0, bytesMax = Infinity, mustBePlain, rename, includes, isStored = false } = rules;
   const [input, links, shortcuts] = [new Input(source), new Links(), new Shortcuts()];
+  const renamed = (parts: readonly string[]): readonly string[] =>
+    rename === undefined ? parts : componentsOf(rename(parts.join('/')), 0);
+  const written = (parts: readonly string[], entry: ArchiveMember): string =>
+    isStored ? parts.join('/') : shortcuts.shorten(parts, entry);
   let bytes = 0;
   for (let entry = await readEntry(input); entry !== undefined; entry = await readEntry(input)) {
     const { type, name, size } = entry;
     bytes += tarBlockBytes + size;
     if (bytes > bytesMax) throw new TarError(`it unpacks to more than ${Math.ceil(bytesMax / 2 ** 20)} MiB`);
-    const parts = componentsOf(name, stripComponents);
+    const original = componentsOf(name, stripComponents);
+    if (includes?.(original.join('/'), entry) === false) {
+      await input.skip(paddedSize(size));
+      continue;
+    }
+    const parts = renamed(original);
     if (parts.length === 0 && type === '5') continue;
-    const target = type === '1' ? componentsOf(entry.linkName, stripComponents) : [];
+    const target = type === '1' ? renamed(componentsOf(entry.linkName, stripComponents)) : [];
     const targetDepth = links.depthIn(target);
     if (links.depthIn(parts) > 0 || (targetDepth > 0 && targetDepth < target.length))
       throw new TarError(`its entry ${shown(name)} is under a symbolic link`);
@@ -151,9 +166,9 @@ export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules 
     if (type === '2' || targetDepth > 0) links.add(parts);
     const isSparse = [...entry.records.keys()].some((key) => key.startsWith('GNU.sparse.'));
     const records = [...entry.records].filter(([key]) => passedRecords.test(key));
-    records.push([isSparse ? 'GNU.sparse.name' : 'path', shortcuts.shorten(parts, entry)]);
+    records.push([isSparse ? 'GNU.sparse.name' : 'path', written(parts, entry)]);
     if (type === '1' || type === '2')
-      records.push(['linkpath', type === '1' ? shortcuts.shorten(target, entry) : entry.linkName]);
+      records.push(['linkpath', type === '1' ? written(target, entry) : entry.linkName]);
     const header = tarHeader({ name: 'entry', type, size }, entry.block);
     yield Buffer.concat([...shortcuts.pending.splice(0), paxHeader(records), header]);
     yield* isSparse ? sparseData(input, entry) : input.stream(paddedSize(size));

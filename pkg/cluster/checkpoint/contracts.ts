@@ -169,6 +169,7 @@ export interface ObjectCalls {
   capture(): Promise<void>;
   /** Replaces the checkpoint with this name atomically. It keeps only those ports that a Service leads to. */
   commit(name: string, summary: Omit<CheckpointSummary, 'takenAtMs'>): Promise<void>;
+  has(name: string): Promise<boolean>;
   remove(name: string): Promise<void>;
   listVolumesIds(): Promise<readonly string[]>;
   /** Selects the checkpoint for the remaining calls. Rejects if the cluster cannot return to it. */
@@ -193,8 +194,6 @@ export interface ClusterAgents {
   /** By the name of the Node object. */
   readonly nodes: ReadonlyMap<string, NodeCalls>;
 }
-
-export type CheckpointAction = 'take' | 'take and keep pods' | 'roll back' | 'roll back and keep new images' | 'delete';
 
 /** The name becomes a file name. */
 export function requireCheckpointName(name: string): void {

@@ -1,21 +1,14 @@
 import type { Advice } from '../../base/advice.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
-import type { DockerEndpoint } from '../builder/docker-endpoint.ts';
-import type { CheckpointAction } from '../checkpoint/contracts.ts';
-import type { DriverFeature } from '../model/contracts/driver-features.ts';
+import type { LoadLayout } from '../builder/build-request.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../model/contracts/node.ts';
 import type { Progress } from '../model/contracts/progress.ts';
 import type { Environment } from '../host/host-user.ts';
-import type { RemovedImage } from '../images/image-manager.ts';
-import type { ListedImage } from '../images/list-images.ts';
-import type { LoadedImage } from '../images/load-images.ts';
-import type { PrunedImages } from '../images/retention/unused-images.ts';
+import type { ClusterService } from '../service/cluster-service.ts';
 import type { ClusterSpec, CompleteSpec } from '../model/settings/cluster-spec.ts';
 import type { ShutdownHost, ShutdownResult } from '../modes/shutdown/shut-down.ts';
 import type { Installation } from '../host/package-directory.ts';
 import type { MigrateDisks } from '../saved/open-cluster.ts';
-import type { Bootstrap } from '../modes/bootstrap.ts';
 
 /** The environment that all clusters of one process share. */
 export interface ClusterHost extends Installation, ShutdownHost {
@@ -39,6 +32,8 @@ export interface BackendContext {
   readonly host: ClusterHost;
   /** Applies to the disks of a saved cluster, after they are unpacked. */
   readonly migrateDisks: MigrateDisks;
+  /** Loads a built image under the cluster's lock. */
+  readonly loadBuiltImage: LoadLayout;
   /** The versions in the cluster's record. They are the only part that changes in the middle of an operation. */
   readonly versions: { read(): Versions; write(versions: Versions): Promise<void> };
 }
@@ -88,64 +83,29 @@ export interface StartedCluster extends Pick<ClusterStatus, 'nodes' | 'dashboard
   readonly notice?: string | undefined;
 }
 
-export interface SaveResult {
-  readonly bytes: number;
-  /** How long the cluster was paused. */
-  readonly pausedMs: number;
-}
-
 /**
- * Runs one cluster. The caller holds the cluster's lock during a change, and keeps its record. Every change can be
- * repeated after an interruption, and resolves only when it would survive a power cut.
+ * Creates, starts, stops and deletes the nodes of one cluster. The caller holds the cluster's lock during a change, and
+ * keeps its record. Every change can be repeated after an interruption, and resolves only when it would survive a power
+ * cut.
  */
 export interface ClusterBackend {
   status(): Promise<ClusterStatus>;
-  /** The ports that are published on the host. It is cheap enough to poll. */
-  publishedPorts(): readonly ForwardedPort[];
-  /** Throws if the cluster lacks a feature. */
-  require(feature: DriverFeature): void;
-  /** Throws if the nodes cannot have the settings, before anything is stopped. Returns warnings. */
-  check(): Promise<readonly Advice[]>;
-  /** Throws if a saved cluster would lose data with this Kubernetes version, before anything is created. */
-  checkSavedCluster?(file: string, version: KubernetesVersion): Promise<void>;
-  /** Makes the nodes' disks ready for the plan. This and the next two methods are steps of a start, in start.ts. */
-  provideDisks?(request: StartRequest): Promise<void>;
-  /** Creates the missing nodes, and boots the stopped ones. Absent if the steps run again in a container. */
-  bootNodes?(request: StartRequest): Promise<Bootstrap>;
-  /** Resolves when the cluster is complete. `notReady` lists the workloads that did not recover. */
-  finishStart(request: StartRequest, notReady?: readonly string[]): Promise<StartedCluster>;
-  /** Called after a failed start. If it returns true, the steps run again, and build the nodes' software again. */
-  hasDamagedBuild?(): Promise<boolean>;
-  /** Ends the background work of a start, whatever its outcome. */
-  close?(): Promise<void>;
-  /** Lets the pods of a running cluster reach exactly the loopback ports of its settings. */
-  applyLoopbackPorts?(): Promise<void>;
+  /** Throws if the nodes cannot start in this way, before anything is created or stopped. Returns warnings. */
+  check(request: StartRequest): Promise<readonly Advice[]>;
+  /** Creates the missing nodes, boots the stopped ones, and resolves when the cluster is complete. */
+  start(request: StartRequest): Promise<StartedCluster>;
+  /** Moves a cluster that has just started to this build, and to a Kubernetes version if one is given. */
+  upgrade(version: KubernetesVersion | undefined): Promise<void>;
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop(force: boolean): Promise<ShutdownResult>;
   /** Removes the nodes and their data, without stopping their pods. */
   delete(options: DownOptions): Promise<void>;
-  save(file: string): Promise<SaveResult>;
-  /** Takes, deletes or returns to a checkpoint. All nodes must be running. After a power cut, repeat a rollback. */
-  checkpoint?(action: CheckpointAction, name: string): Promise<void>;
-  /** Runs `kubeadm upgrade` on running nodes of this release, with a Kubernetes version if one is given. */
-  upgrade(version: KubernetesVersion | undefined): Promise<void>;
-  /** Copies images to all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
-  load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;
-  /** Builds a Dockerfile into a running cluster. The caller holds no lock, and `load` takes it. */
-  build?(request: BuildRequest, load: LoadLayout): Promise<BuiltImage>;
-  /** Opens the build engine of a running cluster to Docker's clients. */
-  openBuildEngine?(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint>;
-  listImages(): Promise<readonly ListedImage[]>;
-  /** Gives an image another name, on all nodes. */
-  tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage>;
-  /** Removes images from all nodes. Without `force`, it refuses an image that a pod names. */
-  removeImages(
-    references: readonly string[],
-    force: boolean,
-    progress: (detail: string) => void,
-  ): Promise<readonly RemovedImage[]>;
-  /** Removes the images that no pod, workload revision or checkpoint needs. */
-  pruneImages(cacheBytesMax: number, progress: (detail: string) => void): Promise<PrunedImages>;
+  /** The ports that are published on the host. It is cheap enough to poll. */
+  publishedPorts(): readonly ForwardedPort[];
+  /** Lets the pods of a running cluster reach exactly the loopback ports of its settings. */
+  applyLoopbackPorts?(): Promise<void>;
+  /** Returns the operations on the running cluster. Absent if the driver has none of the features. */
+  connect?(): Promise<ClusterService>;
 }
 
 /** Whether pods can write to the host. That data outlives the nodes' disks, so they must be stopped gracefully. */

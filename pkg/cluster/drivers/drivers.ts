@@ -13,7 +13,7 @@ import { EngineObjects } from './docker/engine-objects.ts';
 import type { ClusterBackend, BackendContext } from './backend.ts';
 import { NamespacesBackend } from './namespaces/backend/namespaces-backend.ts';
 import { DockerBackend } from './docker/docker-backend.ts';
-import { driverTraits, requireFeatures, type DriverName } from '../model/contracts/driver-features.ts';
+import { driverTraits, requireFeature, type DriverName } from '../model/contracts/driver-features.ts';
 import { vagrantBackend } from './vagrant/vagrant-backend.ts';
 
 export async function openBackend(context: BackendContext): Promise<ClusterBackend> {
@@ -111,7 +111,7 @@ export async function chooseDriver(
   check: DriverCheck = checkDriver,
 ): Promise<DriverChoice> {
   checkSpec(spec);
-  if (spec.driver !== undefined && spec.from !== undefined) requireFeatures(spec.driver, '--from');
+  if (spec.driver !== undefined && spec.from !== undefined) requireFeature({ driver: spec.driver }, '--from');
   const fits = (driver: DriverName): boolean =>
     supportsSettings(driver, spec) && (spec.from === undefined || driverTraits[driver].hasFeatures);
   const candidates = spec.driver === undefined ? automaticDrivers.filter(fits) : [spec.driver];

@@ -1,10 +1,10 @@
 /** What the back ends share that bootstrap Kubernetes from the host. */
 import { SystemClock } from '../../base/clock.ts';
 import type { Bootstrap } from '../modes/bootstrap.ts';
-import type { NodeDriver } from '../model/contracts/node.ts';
+import type { ClusterNode, NodeDriver } from '../model/contracts/node.ts';
 import { isHalfStopped, shutDownFirst } from '../modes/shutdown/shut-down.ts';
 import { changeVersion } from '../modes/upgrade/change-version.ts';
-import type { BackendContext, StartedCluster, Versions } from './backend.ts';
+import type { BackendContext, Versions } from './backend.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { BackendOptions, ClusterMode } from '../modes/mode.ts';
 
@@ -37,14 +37,14 @@ export async function versionsOfNodes({ versions }: BackendContext, bootstrap: B
 export async function moveToVersion(
   options: BackendOptions,
   { versions }: BackendContext,
-  started: Pick<StartedCluster, 'nodes' | 'versions'>,
+  nodes: readonly ClusterNode[],
   to: KubernetesVersion,
 ): Promise<void> {
-  const { kubernetesVersion: current = options.spec.kubernetesVersion, upgradingTo } = started.versions;
+  const { kubernetesVersion: current = options.spec.kubernetesVersion, upgradingTo } = versions.read();
   // Going back from an unfinished change starts at that change's target.
   const from = to === current ? (upgradingTo ?? current) : current;
   const record = (kubernetesVersion: KubernetesVersion): Promise<void> =>
     versions.write({ kubernetesVersion, upgradingTo: to });
-  if (to !== current || upgradingTo !== undefined) await changeVersion(options, started.nodes, { from, to }, record);
+  if (to !== current || upgradingTo !== undefined) await changeVersion(options, nodes, { from, to }, record);
   await versions.write({ kubernetesVersion: to });
 }

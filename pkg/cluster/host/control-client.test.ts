@@ -15,10 +15,10 @@ test('a call works if the server has closed its idle connections, and this proce
   const kubeconfig = adminKubeconfig('https://localhost', ca.certPem, await issue('user'));
   const client = new ControlClient({ socketPath }, parseKubeconfig(kubeconfig, { file: 'test' }));
   try {
-    await client.call('POST', '/snapshots');
+    await client.call('POST', '/kept');
     await new Promise(setImmediate);
     server.closeAllConnections();
-    expect(await client.call('POST', '/snapshots')).toBe('done');
+    expect(await client.call('POST', '/kept')).toBe('done');
   } finally {
     client.close();
     server.close();

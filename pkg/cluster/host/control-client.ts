@@ -1,8 +1,6 @@
-import { writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import type { Readable } from 'node:stream';
-import { replaceFile } from '../../base/files/replace-file.ts';
 import { readTextResponse, responseTo } from '../../base/http/client-response.ts';
 import type { ClientConfig, TextSource } from '../../client/kubeconfig.ts';
 
@@ -25,21 +23,16 @@ export class ControlClient {
   }
 
   /** Resolves with the response body. Rejects on an error status. */
-  async call(method: 'GET' | 'POST' | 'DELETE', path: string, body?: Readable): Promise<string> {
-    return (await readTextResponse(await this.#send(method, path, body))).text;
+  async call(method: 'GET' | 'POST' | 'DELETE', path: string): Promise<string> {
+    return (await readTextResponse(await this.send(method, path))).text;
   }
 
-  async #send(method: string, path: string, body?: Readable): Promise<IncomingMessage> {
+  /** Resolves when the response begins, which can be before the end of the request's body. */
+  async send(method: string, path: string, body?: Readable): Promise<IncomingMessage> {
     const response = await responseTo(request({ ...this.#address, path, method, agent: this.#agent }), body);
     if ((response.statusCode ?? 0) < 300) return response;
     const { status, text } = await readTextResponse(response);
     throw new Error(`${method} ${path} on the control API failed with status ${status}: ${text}`);
-  }
-
-  /** Writes a response to a file, which is replaced atomically. */
-  async download(path: string, file: string): Promise<void> {
-    const response = await this.#send('GET', path);
-    await replaceFile(file, (handle) => writeFile(handle, response), { mode: 0o600 }).finally(() => response.destroy());
   }
 
   close(): void {

@@ -7,7 +7,7 @@ const lingerFile = '/var/lib/systemd/linger/tester';
 const sshLogin = { hasManager: true, isDelegated: true, isInTerminal: false, hasPolkit: true, killsProcesses: false };
 let systemd = sshLogin;
 
-replaceExports('host/cgroup-support', {
+replaceExports('cluster/host/cgroup-support', {
   hasUserManager: () => systemd.hasManager,
   delegationProblem: () => (systemd.isDelegated ? undefined : 'no cpu controller'),
   isBelowUserManager: () => systemd.isInTerminal,

@@ -1,6 +1,6 @@
 /** The image commands for a cluster whose files and nodes are on this host. */
 import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { advice, coxswain } from '../../base/advice.ts';
 import { must } from '../../base/assert.ts';
@@ -27,7 +27,7 @@ import {
   removeWorkDirectory,
 } from './changes/work-directory.ts';
 import { allImages, clusterBlobStores, userImages, type ImagePlaces } from './store/cluster-images.ts';
-import { namedRow } from './oci/image-archives.ts';
+import { dockerArchive, namedRow } from './oci/image-archives.ts';
 import type { ImageSource } from './sources/image-source.ts';
 import type { NameRestoration } from './retention/checkpoint-images.ts';
 import type { ImageUser } from './retention/image-users.ts';
@@ -216,6 +216,14 @@ export class ImageManager {
       () => undefined,
       async (work) => listImages(work.places, await work.nodes.images()),
     );
+  }
+
+  /** Writes a built-in or loaded image to an archive for `docker load`, in which it has the name `tag`. */
+  async export(name: string, tag: string, file: string): Promise<void> {
+    const { places } = this.#host;
+    const row = allImages(places).find((image) => imageName(image) === name);
+    if (row === undefined) throw new ClusterError('bad-file', `the cluster has no image ${name}`, 'load it first');
+    await writeFile(file, dockerArchive(new OciLayout(places.layout), [namedRow(tag, row)]));
   }
 
   /** Gives an image another name, on all nodes. The image may be one that only some nodes have pulled. */

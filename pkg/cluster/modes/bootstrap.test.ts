@@ -9,7 +9,8 @@ import { createCa } from '../../base/pki/certificates.ts';
 import type { NodeDriver } from '../model/contracts/node.ts';
 import { Progress } from '../model/contracts/progress.ts';
 import { createApiPoller } from '../readiness/admin-client.ts';
-import { type Bootstrap, type BringUpOptions, bootNodes, rerunBootstrap } from './bootstrap.ts';
+import { type Bootstrap, type BringUpOptions, bootNodes, startKubernetes } from './bootstrap.ts';
+import { stepRunner } from '../host/step-runner.ts';
 import { KubeadmBootstrap, type AdminConnector } from './kubeadm/kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './kubeadm/join-token.ts';
 import { nodeSpecsOf } from '../model/contracts/topology.ts';
@@ -32,7 +33,8 @@ function readyApi(...names: readonly string[]): AdminConnector {
 
 async function startOn(options: BringUpOptions, connect: AdminConnector, running = options.driver) {
   const booted = await bootNodes(options, async () => running.nodes());
-  await rerunBootstrap(new KubeadmBootstrap(options, booted, connect), options.signal);
+  using bootstrap = new KubeadmBootstrap(options, booted, connect);
+  await startKubernetes(bootstrap, stepRunner(options.stateDirectory, options.signal));
   const { nodes } = booted;
   const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
   return { nodes, kubeconfigFile, kubeconfig: readFileSync(kubeconfigFile, 'utf8') };
@@ -372,20 +374,20 @@ describe.each(['failure', 'interruption'])('no step follows the %s', (fault) => 
       if (fault === 'failure') throw error;
       controller.abort(error);
     };
-    const close = jest.fn();
     const createBootstrap = jest.fn(
       (): Bootstrap => ({
         startControlPlane: () => run('init'),
         joinNodes: () => run('join'),
         waitUntilReady: () => run('wait'),
         runningVersion: async () => '1.38',
-        close,
+        [Symbol.dispose]: () => undefined,
       }),
     );
     const { signal } = controller;
     const booting = bootNodes({ ...options, signal }, () => run('boot').then(() => nodes));
-    await expect(booting.then(() => rerunBootstrap(createBootstrap(), signal))).rejects.toBe(error);
+    await expect(
+      booting.then(() => startKubernetes(createBootstrap(), stepRunner(options.stateDirectory, signal))),
+    ).rejects.toBe(error);
     expect(calls).toEqual(expectedCalls);
-    expect(close).toHaveBeenCalledTimes(createBootstrap.mock.calls.length);
   });
 });

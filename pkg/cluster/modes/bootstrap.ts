@@ -12,6 +12,7 @@ import { withEarlyKeys } from './kubeadm/early-keys.ts';
 import { recoverEtcd } from './kubeadm/recover-etcd.ts';
 import { workloadsNotReady } from '../readiness/wait-for-pods.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { StepRunner } from '../host/step-runner.ts';
 import { protectStateDirectory } from '../host/private-state.ts';
 
 export interface BringUpOptions extends DriverOptions {
@@ -41,14 +42,13 @@ export interface BootedNodes {
 }
 
 /** Starts Kubernetes on nodes that have booted. `KubeadmBootstrap` and `QuickBootstrap` implement it. */
-export interface Bootstrap {
+export interface Bootstrap extends Disposable {
   startControlPlane(): Promise<void>;
   joinNodes(): Promise<void>;
   /** Resolves when every node has reported Ready since its boot, and the pods that were ready are ready again. */
   waitUntilReady(): Promise<void>;
   /** The version that the control plane really runs. */
   runningVersion(): Promise<KubernetesVersion>;
-  close?(): void;
 }
 
 /** Without the pod network add-on, nodes stay NotReady until the user installs a CNI plugin. */
@@ -101,19 +101,9 @@ export async function bootNodes(options: BringUpOptions, powerOn: PowerOn): Prom
   return booted;
 }
 
-/** Repairs Kubernetes in the middle of an upgrade. Returns the workloads that did not recover. */
-export async function rerunBootstrap(
-  bootstrap: Bootstrap,
-  signal?: AbortSignal,
-): Promise<readonly string[] | undefined> {
-  try {
-    signal?.throwIfAborted();
-    await bootstrap.startControlPlane();
-    signal?.throwIfAborted();
-    await bootstrap.joinNodes();
-    signal?.throwIfAborted();
-    return await workloadsNotReady(bootstrap.waitUntilReady());
-  } finally {
-    bootstrap.close?.();
-  }
+/** Starts or repairs Kubernetes on nodes that have booted. Returns the workloads that did not recover. */
+export async function startKubernetes(bootstrap: Bootstrap, step: StepRunner): Promise<readonly string[] | undefined> {
+  await step(() => bootstrap.startControlPlane());
+  await step(() => bootstrap.joinNodes());
+  return step(() => workloadsNotReady(bootstrap.waitUntilReady()));
 }

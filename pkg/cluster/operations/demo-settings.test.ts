@@ -2,13 +2,13 @@ import { replaceExports } from '../../base/testing/simulated-host/simulated-host
 import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 
 const host = { digest: undefined as string | undefined, hasIdMapTools: true, lookups: 0 };
-replaceExports('images/outbound/registry-digest', {
+replaceExports('cluster/images/outbound/registry-digest', {
   resolveTag: async () => {
     host.lookups++;
     return host.digest;
   },
 });
-replaceExports('host/user-namespace', {
+replaceExports('cluster/host/user-namespace', {
   isRoot: () => false,
   hasIdMapTools: () => host.hasIdMapTools,
   subordinateRanges: () => ({}),

@@ -8,6 +8,7 @@ import type { ClusterBackend } from '../drivers/backend.ts';
 import { resolveUrl } from './route-urls.ts';
 import type { Service, ServicePort } from '../../generated/types/core-v1.ts';
 import { notRunningError } from '../model/contracts/cluster-error.ts';
+import { requireFeature } from '../model/contracts/driver-features.ts';
 import type { ForwardedPort, PublishedPort, RequestedPort } from '../model/contracts/node.ts';
 import { connectAdmin } from '../readiness/admin-client.ts';
 import type { LocalCluster } from '../cluster.ts';
@@ -94,7 +95,7 @@ export function portPublisher(cluster: LocalCluster, backend: Pick<ClusterBacken
 /** Waits until a Service or a route of a running cluster is published, and returns its URL. */
 export async function publishedUrl(cluster: LocalCluster, reference: string): Promise<string> {
   const backend = await cluster.open();
-  backend.require('url');
+  requireFeature(cluster.spec, 'url');
   if ((await backend.status()).state !== 'running') throw notRunningError();
   const client = connectAdmin({ stateDirectory: cluster.stateDirectory, clock: new SystemClock() });
   try {

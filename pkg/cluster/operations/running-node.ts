@@ -1,7 +1,9 @@
 import { advice, type Advice, coxswain } from '../../base/advice.ts';
 import { ClusterError } from '../model/contracts/cluster-error.ts';
 import type { ClusterNode } from '../model/contracts/node.ts';
-import type { ClusterBackend, ClusterStatus } from '../drivers/backend.ts';
+import type { LocalCluster } from '../cluster.ts';
+import type { ClusterStatus } from '../drivers/backend.ts';
+import { requireFeature } from '../model/contracts/driver-features.ts';
 import { hostnameOfNode, kindNameOf } from '../model/contracts/topology.ts';
 
 export function isNodeName(word: string): boolean {
@@ -26,9 +28,9 @@ export function runningNode({ state, nodes }: ClusterStatus, name?: string): Clu
 }
 
 /** Disconnects a node from the network, or reconnects it. Returns a line for the user. */
-export async function setNodeLink(backend: ClusterBackend, name: string, isUp: boolean): Promise<Advice> {
-  backend.require('disconnect');
-  await runningNode(await backend.status(), name).setLink?.(isUp);
+export async function setNodeLink(cluster: LocalCluster, name: string, isUp: boolean): Promise<Advice> {
+  requireFeature(cluster.spec, 'disconnect');
+  await runningNode(await cluster.status(), name).setLink?.(isUp);
   return isUp
     ? `Reconnected ${name}.`
     : advice`Disconnected ${name}. Run ${coxswain('connect', name)} to reconnect it.`;

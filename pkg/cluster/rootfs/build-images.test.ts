@@ -49,32 +49,32 @@ const toolbox = {
   sync: async () => record('sync'),
   mustRun: ([, root, program]: string[]) => record(`try ${program}: ${files.exists(`${root}${program}`)}`),
 };
-replaceExports('host/toolbox', { toolboxFor: () => toolbox });
-replaceExports('host/namespace-checks', { requireBuildHost: () => record('check the host') });
-replaceExports('rootfs/node-package', { findNodePackage: () => undefined });
-replaceExports('rootfs/nodejs', { nodejsDataFiles: () => [] });
-replaceExports('rootfs/unpack-packages', { unpackPackages: (_: unknown, root: string) => unpack(root) });
-replaceExports('rootfs/rootfs-files', {
+replaceExports('cluster/host/toolbox', { toolboxFor: () => toolbox });
+replaceExports('cluster/host/namespace-checks', { requireBuildHost: () => record('check the host') });
+replaceExports('cluster/rootfs/node-package', { findNodePackage: () => undefined });
+replaceExports('cluster/rootfs/nodejs', { nodejsDataFiles: () => [] });
+replaceExports('cluster/rootfs/unpack-packages', { unpackPackages: (_: unknown, root: string) => unpack(root) });
+replaceExports('cluster/rootfs/rootfs-files', {
   librariesOf: (_: string, programs: readonly string[]) => [
     `${libraries}/libc.so.6`,
     ...(programs.includes('usr/sbin/haproxy') ? [`${libraries}/libssl.so.3`] : []),
   ],
 });
-replaceExports('rootfs/bundle-files', {
+replaceExports('cluster/rootfs/bundle-files', {
   bundleRelease: () => 'release',
   provideNodeCommands: async () => ({ bundle: '/dist/coxswain.cjs', files: commands }),
 });
-replaceExports('rootfs/build-rootfs', {
+replaceExports('cluster/rootfs/build-rootfs', {
   async buildRootfs() {
     unpack('/state/cache/rootfs-1');
     files.symlink('rootfs-1', '/state/cache/rootfs');
   },
 });
-replaceExports('rootfs/download', {
+replaceExports('cluster/rootfs/download', {
   download: (_: string, source: { path: string }, debs: string) =>
     downloadOnce(`${debs}/${path.basename(source.path)}`),
 });
-replaceExports('rootfs/fetch-packages', {
+replaceExports('cluster/rootfs/fetch-packages', {
   wasDiscarded: () => false,
   discardPackages: (directory: string) => record(`discard ${directory}`),
   fetchedNames: (directory: string) => ['libc6_2.deb', `nginx_${nginxVersions[path.basename(directory)]}-1.deb`],

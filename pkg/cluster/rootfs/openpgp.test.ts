@@ -15,7 +15,7 @@ test('returns the text that GnuPG signed, with any line ending', () => {
 
 test("rejects a changed text, and a key that is not in Debian's keyring", () => {
   expect(signedText(message.replace('trixie', 'sid'), keyring)).toBeUndefined();
-  expect(signedText(message, read('../../deploy/images/debian-archive-keyring.asc'))).toBeUndefined();
+  expect(signedText(message, read('../../../deploy/images/debian-archive-keyring.asc'))).toBeUndefined();
 });
 
 test('never returns text from outside the signed part', () => {

@@ -6,6 +6,7 @@ import { paddedSize, paxHeader, tarBlockBytes, tarHeader, tarPadding } from '../
 import { errorCode } from '../../base/errors.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
 import { bufferMember, listArchive, memberStream, writeArchive, type NewMember } from './archive.ts';
+import type { ClusterManifest } from './cluster-file.ts';
 import { damaged } from './saved-file-error.ts';
 
 /**
@@ -78,15 +79,17 @@ async function writePartial(folder: string, partial: string): Promise<void> {
   });
 }
 
-/**
- * Like `replaceFile`, but with a fixed temporary name that a signal handler can remove. The folder's `disks` must start
- * with `manifestRoomBytes` unused bytes, and may be gone afterwards.
- */
-export async function writeClusterFile(folder: string, file: string): Promise<void> {
+/** The folder's `disks` must start with `manifestRoomBytes` unused bytes, and may be gone afterwards. */
+export function writeClusterFile(folder: string, file: string): Promise<void> {
+  return replaceSavedFile(file, (partial) => writePartial(folder, partial));
+}
+
+/** Like `replaceFile`, but with a fixed temporary name that a signal handler can remove. `write` syncs that file. */
+export async function replaceSavedFile(file: string, write: (partial: string) => Promise<void>): Promise<void> {
   const partial = partialName(file);
   await rm(partial, { force: true });
   try {
-    await writePartial(folder, partial);
+    await write(partial);
     await rename(partial, file);
   } catch (err) {
     await rm(partial, { force: true });
@@ -100,17 +103,30 @@ export function partialName(file: string): string {
   return path.join(path.dirname(file), `.${path.basename(file)}.partial`);
 }
 
-/** The manifest comes last, because it marks the directory as complete. The caller syncs the files. */
-export async function extractClusterFile(file: string, folder: string): Promise<void> {
+/** Extracts the members that `isWanted` selects, the last one first. The caller syncs the files. */
+export async function extractMembers(file: string, folder: string, isWanted: (name: string) => boolean): Promise<void> {
   for (const member of (await listArchive(file)).toReversed()) {
     const { name } = member;
     if (name.startsWith('/') || name.split('/').includes('..'))
       throw damaged(file, `its path ${JSON.stringify(name)} leaves the target directory`);
-    if (!['manifest.json', 'disks'].includes(name) && !name.startsWith('images/')) continue;
+    if (!isWanted(name)) continue;
     const target = path.join(folder, name);
     await mkdir(name.endsWith('/') ? target : path.dirname(target), { recursive: true });
     if (!name.endsWith('/')) await writeFile(target, memberStream(file, member));
   }
+}
+
+/** The manifest comes last, because it marks the directory as complete. */
+export function extractClusterFile(file: string, folder: string): Promise<void> {
+  return extractMembers(
+    file,
+    folder,
+    (name) => ['manifest.json', 'disks'].includes(name) || name.startsWith('images/'),
+  );
+}
+
+export function writeManifest(folder: string, manifest: ClusterManifest): Promise<void> {
+  return writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }
 
 /** Like `extractClusterFile`, but it takes the parts from another directory. */

@@ -1,11 +1,11 @@
-/** The `coxswain-cluster` format, which `coxswain save` writes: a tar archive of a manifest, images and node disks. */
+/** The `coxswain-cluster` format, which `coxswain save` and `saveTo()` write: a tar archive of a manifest, images and node disks. */
 import type { JsonObject } from '../../base/json.ts';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
 /** Increment this when the manifest or the disks change their layout, and extend `upgradeManifest`. */
-export const formatVersion = 7;
+export const formatVersion = 8;
 
 export type Compression = 'zstd' | 'gzip';
 
@@ -27,6 +27,8 @@ export interface ClusterManifest extends ManifestHeader {
   /** The flags of `coxswain single-node`, for a quick cluster. */
   readonly quick?: readonly string[];
   readonly fastTimers?: boolean;
+  /** Set if the node was a container. Its disk then has only the cluster's state and its volumes. */
+  readonly isContainer?: boolean;
   /** The settings that the cluster was created with. A restore only compares them with those of its request. */
   readonly settings?: Readonly<Record<string, unknown>>;
   /** The disk usage of the extracted disks. */
@@ -65,6 +67,7 @@ export const clusterSchema: ManifestSchema<ClusterManifest> = {
     nodes: (value) => Array.isArray(value) && value.every(isNode),
     quick: (value) => value === undefined || isStringList(value),
     fastTimers: (value) => value === undefined || typeof value === 'boolean',
+    isContainer: (value) => value === undefined || typeof value === 'boolean',
     settings: (value) => value === undefined || (typeof value === 'object' && value !== null),
     diskBytes: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
     builtImages: isStringList,

@@ -11,7 +11,7 @@ import { memberStream } from './archive.ts';
 import type { ClusterFile, Compression } from './cluster-file.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 
-function decompress(compression: Compression, input: Readable): AsyncIterable<Buffer> {
+export function decompress(compression: Compression, input: Readable): AsyncIterable<Buffer> {
   const stream = compression === 'gzip' ? createGunzip() : createZstdDecompress();
   return input.on('error', (err) => stream.destroy(err)).pipe(stream);
 }

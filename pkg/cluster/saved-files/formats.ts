@@ -2,16 +2,15 @@ import { constants, gunzipSync } from 'node:zlib';
 
 const stateFlag = '"coxswain control-plane --state FILE"';
 
+const savedCluster = {
+  title: 'a saved cluster',
+  fix: `restore it with "coxswain create --from FILE" or withSavedCluster(), or serve its objects with ${stateFlag}`,
+};
+
 /** The formats of saved files, and how to open each of them. */
 export const formats = {
-  cluster: {
-    title: 'a saved cluster from "coxswain save"',
-    fix: `restore it with "coxswain create --from FILE", or serve its objects with ${stateFlag}`,
-  },
-  node: {
-    title: 'a saved Testcontainers cluster',
-    fix: `restore it with withSavedCluster() of CoxswainContainer, or serve its objects with ${stateFlag}`,
-  },
+  cluster: savedCluster,
+  node: savedCluster,
   etcd: { title: 'an etcd snapshot', fix: `serve its objects with ${stateFlag}` },
   objects: { title: 'a JSON or YAML dump', fix: `serve its objects with ${stateFlag}, or use "kubectl apply -f FILE"` },
   recording: { title: 'a dashboard recording', fix: 'open it with "coxswain dashboard FILE"' },

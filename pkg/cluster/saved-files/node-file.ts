@@ -1,4 +1,7 @@
-/** The `coxswain-node` format, which `coxswain single-node` writes: a tar archive of objects, keys, images and volumes. */
+/**
+ * The `coxswain-node` format, in which a quick node keeps its objects and keys. Up to release 3.0.0, Testcontainers
+ * saved clusters in it too, with their images and volumes.
+ */
 import { buffer } from 'node:stream/consumers';
 import type { JsonObject } from '../../base/json.ts';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
@@ -23,7 +26,7 @@ export interface SavedManifest extends ManifestHeader {
   readonly leftOut: readonly string[];
 }
 
-/** The members after the manifest. `images.tar` and `volumes.tar` are absent if the cluster had none. */
+/** The members after the manifest. Only a saved cluster can have `images.tar` and `volumes.tar`. */
 export type SavedPart = 'objects.json.gz' | 'keys.json' | 'images.tar' | 'volumes.tar';
 
 /** The keys that clients trust. Restoring them keeps existing certificates and tokens valid. */

@@ -20,13 +20,13 @@ import { adoptSavedImages } from '../images/changes/adopt-saved-images.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { clusterSchema, type ClusterManifest } from '../saved-files/cluster-file.ts';
 import { parseManifest, requireArchitecture } from '../saved-files/manifest.ts';
-import { openSavedFile } from '../saved-files/open-saved-file.ts';
+import { openSavedCluster, type SavedCluster } from '../saved-files/container/saved-cluster.ts';
 import { damaged, SavedFileError } from '../saved-files/saved-file-error.ts';
 import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
 import { reportFullDisk, requireSpace } from '../model/state/disk-full.ts';
 import { sandboxFiles, sandboxOf } from '../model/state/layout.ts';
 import { isUsedByHost, pathOnDisk } from '../model/state/node-disk.ts';
-import { extractClusterFile, moveClusterDirectory } from '../saved-files/cluster-directory.ts';
+import { moveClusterDirectory } from '../saved-files/cluster-directory.ts';
 import { pathExists } from '../model/state/stored-file.ts';
 import { withKeptCa } from './keep-ca.ts';
 import type { ClusterCopy } from './save-cluster.ts';
@@ -50,13 +50,17 @@ function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
   });
 }
 
-/** Reads the manifest of a saved cluster. Throws unless this release can restore the file on this host. */
-export function readManifest(file: string): Promise<ClusterManifest> {
+/** Throws unless this release can restore the file on this host. */
+function openRestorable(file: string): Promise<SavedCluster> {
   return withClusterErrors(async () => {
-    const { manifest } = await openSavedFile(file, 'cluster');
-    requireArchitecture(file, manifest);
-    return manifest;
+    const saved = await openSavedCluster(file);
+    requireArchitecture(file, saved.manifest);
+    return saved;
   });
+}
+
+export async function readManifest(file: string): Promise<ClusterManifest> {
+  return (await openRestorable(file)).manifest;
 }
 
 /**
@@ -99,10 +103,10 @@ export async function openCluster(
   progress: Progress,
   migrate?: MigrateDisks,
 ): Promise<boolean> {
-  const manifest = await readManifest(file);
+  const { manifest, extract } = await openRestorable(file);
   const provide = async (saved: string): Promise<void> => {
     await requireSpace(sandboxOf(stateDirectory), (await stat(file)).size + manifest.diskBytes);
-    await extractClusterFile(file, saved);
+    await extract(saved);
   };
   return openSavedNodes({ name: file, manifest, provide, migrate }, stateDirectory, hostPort, progress);
 }

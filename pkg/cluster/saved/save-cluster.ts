@@ -1,20 +1,24 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, stat, writeFile } from 'node:fs/promises';
+import { mkdir, open, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { advice, coxswain } from '../../base/advice.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ClusterNode } from '../model/contracts/node.ts';
 import type { Progress } from '../model/contracts/progress.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import type { HostMount } from '../model/config/cluster-settings.ts';
-import { isControlPlane, type NodeSpec } from '../model/contracts/topology.ts';
-import { clusterBlobStores, imagePlaces } from '../images/store/cluster-images.ts';
+import { hostnameOfNode, isControlPlane, type NodeSpec } from '../model/contracts/topology.ts';
+import { imagePlaces } from '../images/store/cluster-images.ts';
 import type { ImageUser } from '../images/retention/image-users.ts';
-import { imageName } from '../images/oci/layout-index.ts';
+import { imageName, type LayoutImage } from '../images/oci/layout-index.ts';
 import { filesOfBoot } from './host-files.ts';
 import { copyMountedVolumes } from './mounted-volumes.ts';
 import { packDisks, type PackedDisks } from './pack-disks.ts';
 import { whilePaused } from './pause-sandbox.ts';
-import { imagesOf, imagesToSave, isBuiltImage } from '../images/store/images-to-save.ts';
+import { saveImages } from '../images/store/images-to-save.ts';
+import { listedImages } from '../images/ctr-tables.ts';
+import { ClusterError } from '../model/contracts/cluster-error.ts';
+import { writeManifest } from '../saved-files/cluster-directory.ts';
 import { formatVersion, type ClusterManifest } from '../saved-files/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
 import { reportFullDisk } from '../model/state/disk-full.ts';
@@ -76,6 +80,16 @@ async function packPausedDisks(
   }
 }
 
+async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[]> {
+  const { code, stdout, stderr } = await node.exec(['ctr', '-n', 'k8s.io', 'images', 'ls']);
+  if (code === 0) return listedImages(stdout);
+  throw new ClusterError(
+    'command-failed',
+    `cannot list the images on ${hostnameOfNode(node)}: ${stderr.trim()}`,
+    advice`check /var/log/containerd.log (${coxswain('shell', hostnameOfNode(node))}); run ${coxswain('start')} to restart stopped services`,
+  );
+}
+
 /** Copies a running cluster. It is paused only while its disks are copied. The caller removes the copy. */
 export async function copyCluster(
   stateDirectory: string,
@@ -99,14 +113,10 @@ export async function copyCluster(
   return progress.phase('images collected', async () => {
     // List the images after the disks are copied, so that every image that a pod used is included.
     const lists = await Promise.all(nodes.map(imagesOf));
-    const isBuilt = isBuiltImage(places.layout);
-    const onNodes = lists.flat();
-    const stores = clusterBlobStores(places);
-    const { images, incomplete } = imagesToSave(places, onNodes, stores, imageUsers);
-    const own = new Set(images.map(imageName));
+    const saving = saveImages(path.join(folder, 'images'), places, lists.flat(), imageUsers);
+    const { builtImages, ownImages: own, incomplete } = await reportFullDisk(root, saving);
     for (const name of incomplete)
       progress.note(`Warning: the image ${name} is incomplete on its node, so a restored cluster will pull it again.`);
-    await reportFullDisk(root, stores.writeLayout(path.join(folder, 'images'), images));
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
       version: formatVersion,
@@ -127,12 +137,12 @@ export async function copyCluster(
       ...(fastTimers && { fastTimers }),
       ...(createdWith !== undefined && { settings: createdWith }),
       diskBytes,
-      builtImages: [...new Set(onNodes.filter(isBuilt).map(imageName))].filter((name) => !own.has(name)).sort(),
+      builtImages,
       ownImages: Object.fromEntries(
         nodes.map(({ name }, index) => [name, (lists[index] ?? []).map(imageName).filter((image) => own.has(image))]),
       ),
     };
-    await writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
+    await writeManifest(folder, manifest);
     return { folder, manifest, pausedMs };
   });
 }

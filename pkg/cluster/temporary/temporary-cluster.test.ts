@@ -45,7 +45,7 @@ function backend(context: BackendContext): ClusterBackend {
     writeFileSync(kubeconfigOf(context.stateDirectory), withContext('', entries, true));
     return { ...startedCluster(context), notReady };
   };
-  return { ...fake, check, finishStart: (request) => fake.finishStart(request).then(finish) };
+  return { ...fake, check, start: (request) => fake.start(request).then(finish) };
 }
 
 async function create(cluster: string, kubeconfig?: string): Promise<RemovableCluster> {

@@ -1,4 +1,5 @@
 import type { BackendContext, ClusterBackend, ClusterHost, StartedCluster } from '../drivers/backend.ts';
+import { forwardingService } from '../service/cluster-service.ts';
 import { Progress } from '../model/contracts/progress.ts';
 import { FakeNode } from './fake-node.ts';
 import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
@@ -36,9 +37,8 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
       return { state, nodes: state === 'running' ? [new FakeNode('m-k8s')] : [] };
     },
     publishedPorts: () => [],
-    require: () => undefined,
     check: async () => [],
-    finishStart: async () => {
+    start: async () => {
       states.set(stateDirectory, 'running');
       return startedCluster(context);
     },
@@ -47,12 +47,7 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
       return { isInterrupted: false, isForced: force };
     },
     delete: async () => void states.delete(stateDirectory),
-    save: async () => ({ bytes: 0, pausedMs: 0 }),
     upgrade: (kubernetesVersion) => context.versions.write({ kubernetesVersion }),
-    load: async () => [],
-    listImages: async () => [],
-    tagImage: async (_, name) => ({ name, digest: '', replacedOn: [] }),
-    pruneImages: async () => ({ names: [], bytes: 0 }),
-    removeImages: async () => [],
+    connect: async () => forwardingService(async () => []),
   };
 }

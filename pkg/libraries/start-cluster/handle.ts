@@ -75,7 +75,7 @@ class ClusterOperations {
     try {
       // The pods of a cluster that was found are the user's, who has not asked for a restart.
       const restartPods = this.#running.foundState === 'none';
-      await this.#run((cluster) => cluster.checkpoint(this.#initial, { restartPods }));
+      await this.#run(({ service }) => service.checkpoint({ name: this.#initial, restartPods }));
     } catch (cause) {
       const problem = `cannot reset the cluster, because its initial state was not saved: ${errorMessage(cause)}`;
       const fix = cause instanceof ClusterError ? cause.advice : 'stop the cluster, and start another one';
@@ -87,7 +87,7 @@ class ClusterOperations {
     requireSnapshotOptions(options);
     // Several processes can use the cluster of one state directory.
     const name = `snapshot-${randomBytes(6).toString('hex')}`;
-    await this.#runInOrder((cluster) => cluster.checkpoint(name, options));
+    await this.#runInOrder(({ service }) => service.checkpoint({ ...options, name }));
     this.#snapshots.add(name);
     return { name };
   }
@@ -96,7 +96,7 @@ class ClusterOperations {
     return this.#runInOrder(async (cluster) => {
       if (typeof state?.name !== 'string') throw new TypeError('restore() needs the result of "await snapshot()"');
       await this.#noted.beforeLoss(false);
-      await cluster.rollback(state.name, { keepsNewImages: state.name === this.#initial });
+      await cluster.service.rollback({ name: state.name, keepsNewImages: state.name === this.#initial });
     });
   }
 
@@ -106,7 +106,7 @@ class ClusterOperations {
   }
 
   async loadImage(sources: readonly string[]): Promise<void> {
-    await this.#run((cluster) => cluster.load(sources));
+    await this.#run(({ service }) => service.loadImages({ sources }));
   }
 
   async buildImage(options: BuildImageOptions): Promise<void> {
@@ -118,7 +118,7 @@ class ClusterOperations {
     });
     const host = { ...this.#host, progress, print: (line: Advice): void => progress.note(line) };
     try {
-      await this.#run((cluster) => cluster.build(request), host);
+      await this.#run(({ service }) => service.build(request), host);
     } catch (err) {
       if (!(err instanceof ClusterError) || output === '') throw err;
       throw new ClusterError(err.code, `${err.message}\n${output.trimEnd()}`, err.advice, { cause: err.cause });
@@ -152,7 +152,7 @@ class ClusterOperations {
   }
 
   async saveTo(file: string): Promise<void> {
-    await this.#run((cluster) => cluster.save(path.resolve(file)));
+    await this.#run(({ service }) => service.save({ file: path.resolve(file) }));
   }
 
   /** Interrupts the operations that a test has left running when it timed out. */
@@ -171,8 +171,8 @@ class ClusterOperations {
     const cluster = new LocalCluster(stateDirectory, host, { driver: spec.driver });
     for (const name of this.#snapshots) {
       this.#snapshots.delete(name);
-      await cluster
-        .deleteCheckpoint(name)
+      await cluster.service
+        .deleteCheckpoint({ name })
         .catch((err: unknown) => host.print(`Warning: cannot delete the checkpoint ${name}: ${errorMessage(err)}`));
     }
   }

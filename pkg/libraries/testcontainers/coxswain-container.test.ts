@@ -1,35 +1,66 @@
 // The container engine is replaced. These tests check what the module asks of it and of the cluster.
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import * as testcontainers from 'testcontainers';
 import * as engine from '../../cluster/drivers/docker/engine.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { ClusterError } from '../../cluster/model/contracts/cluster-error.ts';
+import { forwardingService } from '../../cluster/service/cluster-service.ts';
+import { serveCall } from '../../cluster/service/serve-call.ts';
 import type { CoxswainContainer } from './coxswain-container.ts';
 
-const control = { call: jest.fn(async () => 'first'), download: jest.fn(), close: jest.fn() };
+const directory = temporaryDirectory('container-');
+/** Gets the name, the parameters and the body of each operation in the container. */
+const operate = jest.fn(async (..._call: unknown[]): Promise<unknown> => undefined);
+const service = forwardingService(async (name, params, body) =>
+  body === undefined ? operate(name, params) : operate(name, params, await text(body)),
+);
+const control = {
+  call: jest.fn(async () => ''),
+  send: jest.fn(async (_method: string, _path: string, input: Readable) => {
+    const response = new PassThrough();
+    const server = { methodsFor: () => service, outgoingFile: path.join(directory, 'outgoing') };
+    void serveCall(input, response, server).finally(() => response.end());
+    return response;
+  }),
+  close: jest.fn(),
+};
 const beforeLoss = jest.fn();
 const stopContainer = jest.fn(async () => undefined);
 const nodeSetup = jest.fn(() => ({ files: [{ target: '/ca.crt' }, { target: '/proxy' }], warnings: ['no IPv6'] }));
-const archive = Readable.from(['archive']);
 const missing = Object.assign(new Error('reference does not exist'), { statusCode: 404 });
 const getImage = (name: string): object => ({
-  get: () => (name.startsWith('app') ? Promise.resolve(archive) : Promise.reject(missing)),
+  get: () => (name.startsWith('app') ? Promise.resolve(Readable.from(['archive'])) : Promise.reject(missing)),
   inspect: async () => ({ Id: 'sha256:current' }),
 });
 const runtime = {
   container: { dockerode: { getImage } },
   info: { containerRuntime: { host: 'engine.example' } },
 };
+const savedNode = { name: 'm-k8s', hostname: 'saved' };
+const savedManifests: Record<string, object> = {
+  '/saved.tar': {
+    nodes: [savedNode],
+    savedAt: 'noon',
+    quick: ['--service-cidr=10.8.0.0/16', '--fast-timers', '--kubernetes-version=1.34'],
+  },
+  '/workers.tar': { nodes: [savedNode, { name: 'w1-k8s' }], quick: [] },
+  '/kubeadm.tar': { nodes: [savedNode] },
+};
 const replacedModules = {
   testcontainers: { ...testcontainers, getContainerRuntimeClient: () => runtime },
   '../../client/kubeconfig.ts': { parseKubeconfig: () => ({}) },
-  '../../recording/record-on-failure.ts': { noteCluster: () => ({ beforeLoss }) },
-  '../../snapshot/open-saved-file.ts': {
-    openSavedFile: async () => ({ manifest: { node: 'saved', savedAt: 'noon', leftOut: ['web'] } }),
+  '../../tools/recording/record-on-failure.ts': { noteCluster: () => ({ beforeLoss }) },
+  '../../cluster/saved-files/open-saved-file.ts': {
+    openSavedFile: async (file: string) => ({ format: 'cluster', manifest: savedManifests[file] }),
   },
-  '../drivers/docker/container-files.ts': { fileOfArchive: () => Readable.from(['server: https://inside']) },
-  '../drivers/docker/engine.ts': { ...engine, engineFacts: () => ({ product: 'Docker', version: '20.10' }) },
-  '../drivers/docker/node-files.ts': { nodeSetup },
-  '../drivers/docker/node-image.ts': { ensureNodeImage: async () => 'localhost/coxswain:built' },
-  '../modes/quick/control-client.ts': { ControlClient: jest.fn(() => control) },
+  '../../cluster/drivers/docker/container-files.ts': { fileOfArchive: () => Readable.from(['server: https://inside']) },
+  '../../cluster/drivers/docker/engine.ts': { ...engine, engineFacts: () => ({ product: 'Docker', version: '20.10' }) },
+  '../../cluster/drivers/docker/node-files.ts': { nodeSetup },
+  '../../cluster/drivers/docker/node-image.ts': { ensureNodeImage: async () => 'localhost/coxswain:built' },
+  '../../cluster/host/control-client.ts': { ControlClient: jest.fn(() => control) },
 };
 for (const [name, exports] of Object.entries(replacedModules)) jest.doMock(name, () => exports);
 
@@ -77,7 +108,7 @@ test("the container gets the built image, the engine's settings and the user's s
     .withLogConsumer(consumer)
     .withCopyContentToContainer([{ target: '/ca.crt', content: 'own' }]);
   await container.start();
-  const savedFlags = ['--from=/var/lib/coxswain/saved.tar', '--node-name=saved'];
+  const savedFlags = ['--from=/var/lib/coxswain/saved.tar', '--node-name=saved', '--service-cidr=10.8.0.0/16'];
   expect(container).toMatchObject({
     imageName: { string: 'localhost/coxswain:built' },
     createOpts: {
@@ -109,31 +140,54 @@ test("the user's image is used as it is, and a failure has the cluster's explana
 });
 
 test('a start that fails after the container is ready stops it, unless it is reused', async () => {
-  control.call.mockRejectedValueOnce(new Error('socket hang up'));
+  control.send.mockRejectedValueOnce(new Error('socket hang up'));
   await expect((await newContainer()).withReuse().start()).rejects.toThrow('socket hang up');
   expect(stopContainer).not.toHaveBeenCalled();
 
-  control.call.mockRejectedValueOnce(new Error('socket hang up'));
+  control.send.mockRejectedValueOnce(new Error('socket hang up'));
   await expect((await newContainer()).start()).rejects.toThrow('socket hang up');
   expect(stopContainer).toHaveBeenCalledTimes(1);
 });
 
-test('images, snapshots and saved files go through the control server', async () => {
+test.each([
+  ['/workers.tar', 'has 2 nodes'],
+  ['/kubeadm.tar', 'was created by kubeadm'],
+])('a saved cluster that needs more than one quick node is rejected: %s', async (file, reason) => {
+  await expect((await newContainer()).withSavedCluster(file).start()).rejects.toThrow(reason);
+});
+
+test("images and checkpoints go through the cluster's service", async () => {
   const cluster = await (await newContainer()).start();
   await cluster.use('app');
-  await cluster.restore(await cluster.snapshot());
+  const { name } = await cluster.snapshot({ restartPods: false });
+  await cluster.restore({ name });
   await cluster.reset();
-  expect(control.call.mock.calls).toEqual([
-    ['POST', '/initial'],
-    ['POST', '/images', archive],
-    ['POST', '/snapshots'],
-    ['POST', '/snapshots/first/restore'],
-    ['POST', '/snapshots/initial/restore'],
+  expect(operate.mock.calls).toEqual([
+    ['checkpoint', { name: 'initial', keepsExisting: true }],
+    ['loadArchive', {}, 'archive'],
+    ['checkpoint', { name, restartPods: false }],
+    ['rollback', { name, keepsNewImages: false }],
+    ['rollback', { name: 'initial', keepsNewImages: true }],
   ]);
   expect(beforeLoss.mock.calls).toEqual([[false], [false]]);
-  expect(await cluster.saveTo('/out.tar')).toEqual(['web']);
-  expect(control.download).toHaveBeenCalledWith('/saved', '/out.tar');
+});
+
+test('a saved cluster reaches the host, with a warning for what it lacks', async () => {
+  const cluster = await (await newContainer()).start();
+  operate.mockImplementationOnce(async (_name, params) => {
+    writeFileSync((params as { file: string }).file, 'saved');
+    return { leftOut: ['web'] };
+  });
+  const file = path.join(directory, 'out.tar');
+  expect(await cluster.saveTo(file)).toEqual(['web']);
+  expect(readFileSync(file, 'utf8')).toBe('saved');
   expect(warnings.at(-1)).toContain('web');
+});
+
+test('a cluster without its initial checkpoint starts, and only a reset fails', async () => {
+  operate.mockRejectedValueOnce(new ClusterError('command-failed', 'cannot save the volume', 'label it'));
+  const cluster = await (await newContainer()).start();
+  await expect(cluster.reset()).rejects.toThrow('cannot save the volume');
 });
 
 test('a restart writes the state and keeps the initial snapshot, and the kubeconfig follows the published port', async () => {
@@ -144,10 +198,8 @@ test('a restart writes the state and keeps the initial snapshot, and the kubecon
   expect(cluster.getAliasedKubeConfig('k8s')).toBe('server: https://k8s:6443');
   await cluster.stop();
   expect(beforeLoss.mock.calls).toEqual([[true], [true]]);
-  expect(control.call.mock.calls).toEqual([
-    ['POST', '/initial'],
-    ['POST', '/kept'],
-  ]);
+  expect(operate.mock.calls).toEqual([['checkpoint', { name: 'initial', keepsExisting: true }]]);
+  expect(control.call.mock.calls).toEqual([['POST', '/kept']]);
   expect(control.close).toHaveBeenCalledTimes(3);
 });
 
@@ -158,9 +210,9 @@ test.each([
 ])('an image is sent only if the node lacks its current build: %s on %j', async (id, nodes, callCount) => {
   const cluster = await (await newContainer()).start();
   const images = [{ name: 'docker.io/library/app:1', source: 'loaded', id, nodes }];
-  control.call.mockClear().mockResolvedValueOnce(JSON.stringify({ images }));
+  operate.mockClear().mockResolvedValueOnce(images);
   await cluster.loadImage('app:1');
-  expect(control.call).toHaveBeenCalledTimes(callCount);
+  expect(operate).toHaveBeenCalledTimes(callCount);
 });
 
 test('errors name a missing image, and a cluster that has been stopped', async () => {

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { text } from 'node:stream/consumers';
@@ -13,7 +14,6 @@ import { formatAdvice } from '../../base/advice.ts';
 import { ClusterError } from '../../base/cluster-error.ts';
 import { methodsWithClusterErrors, withClusterErrors } from '../../base/library-errors.ts';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
-import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { fileOfArchive } from '../../cluster/drivers/docker/container-files.ts';
 import { localImage } from '../../cluster/drivers/docker/image-names.ts';
 import { ensureNodeImage } from '../../cluster/drivers/docker/node-image.ts';
@@ -41,7 +41,12 @@ import {
   type RecordOptions,
 } from '../../tools/recording/record-on-failure.ts';
 import { withServer } from '../../cluster/host/admin-kubeconfig.ts';
-import { ControlClient } from '../../cluster/host/control-client.ts';
+import type { ControlClient } from '../../cluster/host/control-client.ts';
+import { adminFile } from '../../cluster/model/config/quick-node.ts';
+import { hostnameOfNode } from '../../cluster/model/contracts/topology.ts';
+import type { ClusterService } from '../../cluster/service/cluster-service.ts';
+import { type RemoteCluster, remoteService } from '../../cluster/service/remote-service.ts';
+import { connectControl, connectService, controlPort } from './container-service.ts';
 import { lastFlagValue } from './container-flags.ts';
 import { exportContainerLogs } from './container-logs.ts';
 import { startFailure, warningsIn } from './container-output.ts';
@@ -49,7 +54,11 @@ import { containerServiceUrl } from './container-url.ts';
 import { buildWithEngine } from './engine-build.ts';
 import { ImageLoader } from './image-loader.ts';
 import { clusterWaitStrategy } from './wait-for-cluster.ts';
-import { openSavedFile } from '../../cluster/saved-files/open-saved-file.ts';
+import {
+  openSavedCluster,
+  requireOneQuickNode,
+  type SavedCluster,
+} from '../../cluster/saved-files/container/saved-cluster.ts';
 import { describeFailure } from '../../cluster/saved-files/saved-file-error.ts';
 import { clusterSettingsOf } from '../../cluster/model/settings/cluster-spec.ts';
 import { completeSpec } from '../../cluster/model/settings/resolve.ts';
@@ -57,12 +66,12 @@ import { registryName } from '../../cluster/model/settings/spec-values.ts';
 import type { SaveImage } from './save-image.ts';
 
 const apiPort = 6443;
-const controlPort = 6444;
-const kubeconfigFile = '/etc/kubernetes/admin.conf';
 const savedFile = '/var/lib/coxswain/saved.tar';
 /** The node's entry point removes it. */
 const keepStateFile = '/var/lib/coxswain/keep-state';
 const startupMs = 120_000;
+/** The checkpoint to which `reset` returns. */
+const initialCheckpoint = 'initial';
 
 /** A single-node Kubernetes cluster in one container, which runs real pods. */
 export class CoxswainContainer extends GenericContainer {
@@ -114,8 +123,8 @@ export class CoxswainContainer extends GenericContainer {
   }
 
   /**
-   * Restores a snapshot from `saveTo`, with its objects, keys, images and volumes. `start` then waits for the pods that
-   * were ready when it was saved, and `reset` returns to this state. The file is not modified.
+   * Restores a saved cluster of one quick node, from `saveTo` or `coxswain save`, with its objects, keys, images and
+   * volumes. `start` then waits for the pods that were ready, and `reset` returns to this state. The file is not modified.
    */
   withSavedCluster(file: string): this {
     this.#saved = withClusterErrors(() => path.resolve(file))();
@@ -145,7 +154,7 @@ export class CoxswainContainer extends GenericContainer {
       this.createOpts.Image = image;
       this.withPullPolicy({ shouldPull: () => false });
     }
-    await this.#applyHostSettings(await engineFacts(dockerode));
+    await this.#applyHostSettings(await engineFacts(dockerode), [...savedFlags, ...this.#flags]);
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
     const hasFastTimers = this.#fastTimers ?? isFastTimersEnvironment({ ...process.env, ...this.environment });
     this.createOpts.Cmd = [
@@ -173,9 +182,8 @@ export class CoxswainContainer extends GenericContainer {
     const isOffline = isOfflineEnvironment({ ...process.env, ...this.environment });
     try {
       const kubeConfig = await readKubeconfig(started);
-      const control = connectControl(started, kubeConfig);
-      await takeInitialCheckpoint(control).finally(() => control.close());
-      return new StartedCoxswainContainer(started, kubeConfig, save, { isOffline });
+      const initialError = await takeInitialCheckpoint(connectControl(started, kubeConfig));
+      return new StartedCoxswainContainer(started, kubeConfig, save, { isOffline, initialError });
     } catch (err) {
       // The caller gets nothing to stop. Other processes may be using a reused container.
       if (!this.reuse) await started.stop().catch(() => undefined);
@@ -186,7 +194,7 @@ export class CoxswainContainer extends GenericContainer {
   /**
    * Gives the node the host's CAs and proxy, and the named logins. Files that the user copies to the same paths win.
    */
-  async #applyHostSettings(engine: EngineFacts): Promise<void> {
+  async #applyHostSettings(engine: EngineFacts, flags: readonly string[]): Promise<void> {
     const { SecurityOpt, CapDrop = [], ExtraHosts = [], ...others } = engineSettings(engine);
     const union = (given: unknown, own: readonly string[]): string[] => [
       ...new Set([...((given ?? []) as string[]), ...own]),
@@ -197,7 +205,7 @@ export class CoxswainContainer extends GenericContainer {
       ExtraHosts: union(this.hostConfig.ExtraHosts, ExtraHosts),
     });
     const env = { ...process.env, ...this.environment };
-    const flag = (name: string): string | undefined => lastFlagValue(this.#flags, name);
+    const flag = (name: string): string | undefined => lastFlagValue(flags, name);
     const { network } = clusterSettingsOf(
       completeSpec({ offline: isOfflineEnvironment(env), registryLogins: this.#registryLogins }),
     );
@@ -216,14 +224,13 @@ export class CoxswainContainer extends GenericContainer {
   }
 
   async #copySavedCluster(source: string): Promise<readonly string[]> {
-    const { manifest } = await openSavedFile(source, 'node').catch((cause: Error) => {
-      const message = `the saved cluster cannot be opened: ${describeFailure(cause)}`;
-      throw new ClusterError('bad-file', message, 'pass a file from saveTo() to withSavedCluster()', { cause });
-    });
+    const { manifest } = await openRestorable(source);
     this.withCopyFilesToContainer([{ source, target: savedFile }]);
     // withReuse() compares labels but not files, and must not find a container that has another saved cluster.
     this.withLabels({ 'io.coxswain.saved-at': manifest.savedAt });
-    return [`--from=${savedFile}`, `--node-name=${manifest.node}`];
+    // The version has its own default, and each test chooses its timers.
+    const settings = manifest.quick?.filter((flag) => !/^--(kubernetes-version|fast-timers)\b/.test(flag)) ?? [];
+    return [`--from=${savedFile}`, ...manifest.nodes.map((node) => `--node-name=${hostnameOfNode(node)}`), ...settings];
   }
 }
 
@@ -236,16 +243,24 @@ interface Connection {
   readonly noted: ReturnType<typeof noteCluster>;
 }
 
+interface StartedOptions {
+  readonly isOffline?: boolean;
+  /** Why the checkpoint for `reset` is missing. */
+  readonly initialError?: Error | undefined;
+}
+
 /** A running cluster in a container. */
 export class StartedCoxswainContainer extends AbstractStartedContainer implements WorkloadCluster {
   readonly #save: SaveImage;
   readonly #isOffline: boolean;
   #connection: Connection;
+  readonly #initialError: Error | undefined;
   #isStopped = false;
-  constructor(started: StartedTestContainer, kubeConfig: string, save: SaveImage, { isOffline = false } = {}) {
+  constructor(started: StartedTestContainer, kubeConfig: string, save: SaveImage, options: StartedOptions = {}) {
     super(started);
     this.#save = save;
-    this.#isOffline = isOffline;
+    this.#isOffline = options.isOffline === true;
+    this.#initialError = options.initialError;
     this.#connection = this.#connect(kubeConfig);
   }
 
@@ -265,8 +280,12 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     return this.#connection.control;
   }
 
+  get #service(): ClusterService {
+    return remoteService(remoteCluster(this.#control));
+  }
+
   async #imageLoader(): Promise<ImageLoader> {
-    return new ImageLoader(this.#control, await connectEngine(), this.#save);
+    return new ImageLoader(remoteCluster(this.#control), await connectEngine(), this.#save);
   }
 
   /** The content of an administrator's kubeconfig, for clients on the host. */
@@ -327,7 +346,8 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
    * their pods' processes have exited when this resolves. Watchers see ordinary events. Images are kept.
    */
   async reset(): Promise<void> {
-    await this.restore({ name: 'initial' });
+    if (this.#initialError !== undefined) throw this.#initialError;
+    await this.restore({ name: initialCheckpoint });
   }
 
   /**
@@ -339,29 +359,29 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
   }
 
   /**
-   * Saves the cluster to a file for `withSavedCluster`: its objects, keys, volumes, and loaded and pulled images. Pods
-   * are paused while their volumes are copied. The file contains the cluster's Secrets, so only its owner can read it.
+   * Saves the cluster to a file for `withSavedCluster` or `coxswain create --from`: its objects, keys, volumes and images.
+   * Pods are paused while their volumes are copied. The file has the cluster's Secrets, so only its owner can read it.
    *
    * Resolves with one line for each item that could not be saved, and also emits these as a process warning.
    */
   async saveTo(file: string): Promise<readonly string[]> {
-    await this.#control.download('/saved', file);
-    const { leftOut } = (await openSavedFile(file, 'node')).manifest;
+    const { leftOut = [] } = await this.#service.save({ file: path.resolve(file) });
     if (leftOut.length > 0) process.emitWarning(`${file} is without:\n  ${leftOut.join('\n  ')}`, 'CoxswainWarning');
     return leftOut;
   }
 
-  /** Takes a snapshot of all objects, and of the default StorageClass's volumes. It ends with the container. */
+  /** Takes a checkpoint of all objects, files and images. It ends with the container. */
   async snapshot(options: SnapshotOptions = {}): Promise<ClusterState> {
     requireSnapshotOptions(options);
-    const query = options.restartPods === false ? '?restartPods=false' : '';
-    return { name: await this.#control.call('POST', `/snapshots${query}`) };
+    const name = randomBytes(6).toString('hex');
+    await this.#service.checkpoint({ ...options, name });
+    return { name };
   }
 
   /** Like `reset`, but restores a snapshot from `snapshot()`. Resolves when what was ready is ready again. */
   async restore({ name }: ClusterState): Promise<void> {
     await this.#connection.noted.beforeLoss(false);
-    await this.#control.call('POST', `/snapshots/${name}/restore`);
+    await this.#service.rollback({ name, keepsNewImages: name === initialCheckpoint });
   }
 
   /** Restarts the container. It keeps its objects, volumes, images and snapshots. The port in `kubeConfig` can change. */
@@ -383,18 +403,40 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
   }
 }
 
-function connectControl(started: StartedTestContainer, kubeconfig: string): ControlClient {
-  const credentials = parseKubeconfig(kubeconfig, { file: kubeconfigFile });
-  return new ControlClient({ host: started.getHost(), port: started.getMappedPort(controlPort) }, credentials);
+async function openRestorable(file: string): Promise<SavedCluster> {
+  try {
+    const saved = await openSavedCluster(file);
+    requireOneQuickNode(saved);
+    return saved;
+  } catch (cause) {
+    const message = `the saved cluster cannot be opened: ${describeFailure(cause as Error)}`;
+    throw new ClusterError('bad-file', message, 'pass a file from saveTo() to withSavedCluster()', { cause });
+  }
 }
 
-/** A reused container keeps the one that it has. Only this module asks for it, because it restarts the pods. */
-async function takeInitialCheckpoint(control: ControlClient): Promise<void> {
-  await control.call('POST', '/initial');
+function remoteCluster(control: ControlClient): RemoteCluster {
+  const architecture = async (): Promise<string> => (await engineFacts(await connectEngine())).architecture;
+  return { connect: connectService(control), architecture, env: process.env };
+}
+
+/**
+ * A reused container keeps the one that it has. A saved cluster can have a volume that no checkpoint can copy. It is
+ * still usable, so that error is returned for `reset` to throw.
+ */
+async function takeInitialCheckpoint(control: ControlClient): Promise<Error | undefined> {
+  try {
+    await remoteService(remoteCluster(control)).checkpoint({ name: initialCheckpoint, keepsExisting: true });
+    return undefined;
+  } catch (err) {
+    if (err instanceof ClusterError && err.code !== 'not-up') return err;
+    throw err;
+  } finally {
+    control.close();
+  }
 }
 
 async function readKubeconfig(started: StartedTestContainer): Promise<string> {
-  return text(await fileOfArchive(await started.copyArchiveFromContainer(kubeconfigFile)));
+  return text(await fileOfArchive(await started.copyArchiveFromContainer(adminFile)));
 }
 
 async function connectEngine(): Promise<Docker> {

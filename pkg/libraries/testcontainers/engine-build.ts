@@ -88,7 +88,7 @@ async function runBuild(
   { tag, buildArgs = {}, target }: BuildImageOptions,
 ): Promise<void> {
   const { docker, loader } = builder;
-  const { images } = await loader.inventory();
+  const images = await loader.listImages();
   const engineNames = new Map<string, string | undefined>();
   for (const name of dockerfileImages(request.dockerfile, buildArgs)) {
     engineNames.set(name, await provideBaseImage(builder, name, images));

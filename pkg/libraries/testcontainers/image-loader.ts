@@ -2,17 +2,15 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { errorMessage } from '../../base/errors.ts';
-import { engineFacts, followEngine, unlessMissing } from '../../cluster/drivers/docker/engine.ts';
-import { withStagedImages } from '../../cluster/images/load-images.ts';
-import { targetOfImage } from '../../cluster/images/oci/blob-stores.ts';
-import { namedRow, ociArchive } from '../../cluster/images/oci/image-archives.ts';
+import { followEngine, unlessMissing } from '../../cluster/drivers/docker/engine.ts';
+import type { ListedImage } from '../../cluster/images/list-images.ts';
 import { fullImageName, isImageId } from '../../cluster/images/oci/layout-index.ts';
 import { archivePrefix, engineReferenceOf } from '../../cluster/images/sources/image-source.ts';
-import type { ControlClient } from '../../cluster/host/control-client.ts';
-import type { ImageInventory } from '../../cluster/images/image-inventory.ts';
+import type { ClusterService } from '../../cluster/service/cluster-service.ts';
+import { type RemoteCluster, remoteService, sendImages } from '../../cluster/service/remote-service.ts';
 import type { SaveImage } from './save-image.ts';
 
 async function withTemporaryFile(use: (file: string) => Promise<void>): Promise<void> {
@@ -27,21 +25,20 @@ function namingSource(source: string, loading: Promise<void>): Promise<void> {
 }
 
 export class ImageLoader {
-  readonly #control: ControlClient;
+  readonly #cluster: RemoteCluster;
+  readonly #service: ClusterService;
   readonly #docker: Docker;
   readonly #save: SaveImage;
-  constructor(control: ControlClient, docker: Docker, save: SaveImage) {
-    this.#control = control;
+  constructor(cluster: RemoteCluster, docker: Docker, save: SaveImage) {
+    this.#cluster = cluster;
+    this.#service = remoteService(cluster);
     this.#docker = docker;
     this.#save = save;
   }
 
   /** It is empty after a failure, which recurs in the load that follows. */
-  inventory(): Promise<ImageInventory> {
-    return this.#control.call('GET', '/images').then(
-      (text) => JSON.parse(text) as ImageInventory,
-      () => ({ images: [], layers: [] }),
-    );
+  listImages(): Promise<readonly ListedImage[]> {
+    return this.#service.listImages().catch(() => []);
   }
 
   /** Loads an image of the engine, an archive or an OCI layout. */
@@ -64,7 +61,7 @@ export class ImageLoader {
     // An engine saves an image without a name if it was asked for a digest or an ID.
     const hasItsName = newName === undefined && name !== undefined && !name.includes('@');
     if (hasItsName) {
-      await this.#control.call('POST', '/images', archive).finally(() => archive.destroy());
+      await this.#service.loadArchive({}, archive).finally(() => archive.destroy());
       return;
     }
     await withTemporaryFile(async (file) => {
@@ -77,26 +74,19 @@ export class ImageLoader {
   async #isLoaded(reference: string, name: string | undefined): Promise<boolean> {
     const inEngine = await unlessMissing(this.#docker.getImage(reference).inspect());
     if (inEngine === undefined) return false;
-    const { images } = await this.inventory();
+    const images = await this.listImages();
     const loaded = images.find((image) => image.name === name && image.source === 'loaded');
     return loaded !== undefined && loaded.nodes.length > 0 && [loaded.id, loaded.digest].includes(inEngine.Id);
   }
 
-  /** Sends only the layers that the node lacks. */
   async #sendFiles(source: string, newName?: string): Promise<void> {
-    const { layers } = await this.inventory();
-    const { architecture } = await engineFacts(this.#docker);
-    const options = { known: { layers }, architecture, env: process.env, progress: () => undefined };
-    await withStagedImages([source], options, (layout, images) => {
-      const rows = images.map((image) => namedRow(newName ?? image.name, targetOfImage(image)));
-      return this.#control.call('POST', '/images', Readable.from(ociArchive(layout, rows), { objectMode: false }));
-    });
+    await sendImages(this.#cluster, { sources: [source], newName });
   }
 
   /** Copies a built-in or loaded image from the cluster to the engine, where it gets the name `tag`. */
   copyToEngine(name: string, tag: string): Promise<void> {
     return withTemporaryFile(async (file) => {
-      await this.#control.download(`/images/archive?${new URLSearchParams({ name, tag }).toString()}`, file);
+      await this.#service.exportImage({ name, tag, file });
       await followEngine(this.#docker, await this.#docker.loadImage(file, { quiet: true }));
     });
   }

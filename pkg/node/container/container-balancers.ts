@@ -9,9 +9,13 @@ import { ServiceForwarder } from '../../cluster/network/forwarding/forward-servi
 import { openPorts } from '../../cluster/network/forwarding/open-ports.ts';
 import { hostRoutes } from '../../cluster/host/host-networks.ts';
 
-/** Returns addresses outside the container's networks, because the engine may give any of those to another container. */
+/** It is outside the container's networks, because the engine may give any address there to another container. */
+export function containerNodeNetwork(ranges: ClusterRanges): string {
+  return chooseNodeNetwork(allRanges(ranges), hostRoutes());
+}
+
 export function containerBalancerPool(ranges: ClusterRanges): string {
-  const ip = gatewayOf(chooseNodeNetwork(allRanges(ranges), hostRoutes()));
+  const ip = gatewayOf(containerNodeNetwork(ranges));
   return balancerPool({ ip, ipv6: isDualStack(ranges) ? ipv6AddressOf(ip) : undefined });
 }
 

@@ -1,7 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { canConnect } from '../../base/http/can-connect.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { until } from '../../base/testing/until.ts';
@@ -10,7 +9,10 @@ import { adminKubeconfig } from '../../libraries/embedded/admin-kubeconfig.ts';
 import { createIdentity } from '../../libraries/embedded/identity.ts';
 import { ClusterError } from '../../cluster/model/contracts/cluster-error.ts';
 import { ControlClient } from '../../cluster/host/control-client.ts';
-import { ControlServer, type ControlHandlers } from './control-server.ts';
+import type { ImageManager } from '../../cluster/images/image-manager.ts';
+import { remoteService } from '../../cluster/service/remote-service.ts';
+import { connectService } from '../../libraries/testcontainers/container-service.ts';
+import { ControlServer, type ReadyNode } from './control-server.ts';
 
 const directory = temporaryDirectory('control-');
 const socketPath = path.join(directory, 'socket');
@@ -20,25 +22,27 @@ const node = {
   stopKubelet: jest.fn(),
   keep: jest.fn(async () => undefined),
 };
-const save = jest.fn();
-const handlers: ControlHandlers = {
-  states: {
-    takeInitial: async () => undefined,
-    take: async () => 'first',
-    restore: async (name) => name === 'first',
-    forget: async (name) => name === 'first',
+const workDirectory = temporaryDirectory('work-');
+const save = jest.fn(async (file: string) => {
+  writeFileSync(file, 'the objects');
+  return { bytes: 11, pausedMs: 1 };
+});
+const images = {
+  list: async () => [],
+  async load([archive]: readonly Readable[]) {
+    for await (const chunk of archive ?? []) {
+      if (String(chunk) !== 'image') throw new ClusterError('bad-file', 'invalid archive', 'save it again');
+    }
+    return [{ name: 'app:1' }];
   },
-  images: {
-    async load(archive) {
-      if ((await text(archive)) !== 'image') throw new ClusterError('bad-file', 'invalid archive', 'save it again');
-      return ['app:1', 'app:2'];
-    },
-    inventory: async () => ({ images: [], layers: [] }),
-    archive: async (name, tag) => (name === 'team/app:1' ? Readable.from([`archive of ${tag}`]) : undefined),
-  },
+} as unknown as ImageManager;
+const ready: ReadyNode = {
+  parts: { images: async () => images, listImageUsers: async () => [], withAgents: async () => undefined, save },
   notReady: ['pod a', 'pod b'],
-  save,
+  workDirectory,
 };
+const serviceOf = (client: ControlClient) =>
+  remoteService({ connect: connectService(client), architecture: async () => 'amd64', env: {} });
 let admin: ControlClient;
 let kubelet: ControlClient;
 let running: Promise<void>;
@@ -52,7 +56,7 @@ beforeAll(async () => {
   admin = await connect('system:masters');
   kubelet = await connect('system:nodes');
   writeFileSync(socketPath, 'left by an earlier process');
-  running = new ControlServer(socketPath, { ...node, identity }, Promise.resolve(handlers)).run(stop.signal);
+  running = new ControlServer(socketPath, { ...node, identity }, Promise.resolve(ready)).run(stop.signal);
   await until(() => canConnect({ path: socketPath }));
 });
 
@@ -65,23 +69,15 @@ afterAll(async () => {
 
 test.each([
   ['POST', '/nodes/w1', 'kubeconfig of w1'],
-  ['GET', '/images', '{"images":[],"layers":[]}'],
-  ['GET', '/images/archive?name=team/app:1&tag=copy:1', 'archive of copy:1'],
   ['GET', '/ready', 'pod a\npod b'],
-  ['POST', '/initial', ''],
-  ['POST', '/snapshots', 'first'],
-  ['POST', '/snapshots/first/restore', ''],
-  ['DELETE', '/snapshots/first', ''],
+  ['GET', '/saved', 'the objects'],
 ] as const)('%s %s is only for administrators', async (method, url, expected) => {
   expect(await admin.call(method, url)).toBe(expected);
   await expect(kubelet.call(method, url)).rejects.toThrow('status 403');
 });
 
 test.each([
-  ['POST', '/snapshots/other/restore'],
-  ['DELETE', '/snapshots/other'],
   ['POST', '/saved'],
-  ['GET', '/images/archive?name=other:1'],
   ['GET', '/kubelet'],
 ] as const)('%s %s is not found', async (method, url) => {
   await expect(admin.call(method, url)).rejects.toThrow('status 404');
@@ -94,19 +90,23 @@ test('the kubelet stops on request, and a failure to write the state is reported
   await expect(admin.call('POST', '/kept')).rejects.toThrow('status 500: the disk is full');
 });
 
-test('an archive that is not an image is rejected', async () => {
-  expect(await admin.call('POST', '/images', Readable.from(['image']))).toBe('app:1\napp:2');
-  await expect(admin.call('POST', '/images', Readable.from(['other']))).rejects.toThrow('status 422');
+test('the service is only for administrators', async () => {
+  expect(await serviceOf(admin).listImages()).toEqual([]);
+  await expect(serviceOf(kubelet).listImages()).rejects.toThrow('status 403');
 });
 
-test('a save works after a failed one, and its files are removed', async () => {
-  const folder = temporaryDirectory('saved-');
+test('an archive is rejected with its cause, even while much of it is still on its way', async () => {
+  const service = serviceOf(admin);
+  expect(await service.loadArchive({}, Readable.from(['image']))).toEqual([{ name: 'app:1' }]);
+  const large = Readable.from(Array.from({ length: 200 }, () => Buffer.alloc(2 ** 20)));
+  await expect(service.loadArchive({}, large)).rejects.toMatchObject({ code: 'bad-file', fix: 'save it again' });
+});
+
+test('a save works after a failed one, and leaves no file on the node', async () => {
   const file = path.join(directory, 'saved.tar');
-  writeFileSync(path.join(folder, 'state'), 'the objects');
-  save.mockRejectedValueOnce(new Error('cannot pause')).mockResolvedValue({ folder, files: ['state'] });
-  await expect(kubelet.download('/saved', file)).rejects.toThrow('status 403');
-  await expect(admin.download('/saved', file)).rejects.toThrow('cannot pause');
-  await admin.download('/saved', file);
-  expect(readFileSync(file, 'utf8')).toContain('the objects');
-  await until(() => !existsSync(folder));
+  save.mockRejectedValueOnce(new Error('cannot pause'));
+  await expect(serviceOf(admin).save({ file })).rejects.toThrow('cannot pause');
+  expect(await serviceOf(admin).save({ file })).toEqual({ bytes: 11, pausedMs: 1 });
+  expect(readFileSync(file, 'utf8')).toBe('the objects');
+  await until(() => readdirSync(workDirectory).length === 0);
 });

@@ -28,18 +28,24 @@ import { nthAddress } from '../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../kubeadm/config/constants.ts';
 import { listUsersWith } from '../../cluster/network/uplink/image-host.ts';
-import { containerPortForwarder } from '../container/container-balancers.ts';
+import { containerNodeNetwork, containerPortForwarder } from '../container/container-balancers.ts';
 import { createMetricsServer, ensureCurrentAddOns, ingressInstaller } from './add-ons.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
-import { ControlServer, type ControlHandlers } from './control-server.ts';
+import { ControlServer, type ReadyNode } from './control-server.ts';
 import { dnsCorefile, dnsObjects, extraHostEntries } from './dns.ts';
 import { mountPoints } from '../../cluster/host/mount-points.ts';
-import { LocalImages } from './local-images.ts';
-import { nodeRegistry } from './node-registry.ts';
+import { imagesDirectory, LocalImages } from '../images/local-images.ts';
+import { nodeRegistry } from '../images/node-registry.ts';
 import { grantNodeNetwork, nodeKubeconfig, readExistingCa, splitKubeconfig } from './node-credentials.ts';
 import { waitForExpected } from '../saved/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../saved/state-writer.ts';
-import { restoreVolumesAndImages, openNode, type OpenedNode, type RestoreTarget } from '../saved/open-node.ts';
+import {
+  restoreVolumesAndImages,
+  openSavedNode,
+  openStateFile,
+  type OpenedNode,
+  type RestoreTarget,
+} from '../saved/open-node.ts';
 import { requireServiceRanges } from '../saved/relocate-objects.ts';
 import { saveNode } from '../saved/save-node.ts';
 import { NodeCheckpoints } from './node-checkpoints.ts';
@@ -48,6 +54,7 @@ import type { ControlPlaneSettings, CoreInternals } from '../../libraries/embedd
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
 import { freezeCgroup, thawCgroup } from '../../cluster/host/cgroups.ts';
 import { internalWildcard } from '../../cluster/model/contracts/internal-server.ts';
+import type { ClusterParts, SaveResult } from '../../cluster/service/cluster-service.ts';
 import { pathExists } from '../../cluster/model/state/stored-file.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
@@ -60,6 +67,8 @@ export interface FirstNodeOptions extends NodeSettings {
   readonly stateFile: string | undefined;
   /** A saved cluster to restore. It is only the first state: `stateFile` takes precedence once it exists. */
   readonly from: string | undefined;
+  /** The flags that a saved cluster records. */
+  readonly savedFlags: readonly string[];
   readonly tlsSans: readonly string[];
   readonly balancerAddresses: string | undefined;
   /** The control plane settings derived from `extraArgs`. */
@@ -100,8 +109,9 @@ async function announceReady(files: NodeFiles, apiServer: string, logger: Logger
   logger.info({}, 'the cluster is ready');
 }
 
-async function openSavedNode(file: string, target: RestoreTarget, { ranges }: NodeSettings): Promise<OpenedNode> {
-  const saved = await openNode(file, target);
+async function openNode(file: string, target: RestoreTarget, options: FirstNodeOptions): Promise<OpenedNode> {
+  const { stateFile, ranges } = options;
+  const saved = await (file === stateFile ? openStateFile(file, target) : openSavedNode(file, target));
   requireServiceRanges(saved.snapshot, ranges.services);
   return saved;
 }
@@ -121,6 +131,16 @@ async function prepareHostServices(
     services.push(containerPortForwarder(internalKubeconfig, nodeAddress(), deps));
   }
   return services;
+}
+
+function nodeParts(images: LocalImages, checkpoints: NodeCheckpoints, save: ClusterParts['save']): ClusterParts {
+  return {
+    images: () => images.manager(),
+    listImageUsers: images.listUsers,
+    withAgents: (use) => checkpoints.withAgents(use),
+    // A save pauses the pods too.
+    save: (file) => checkpoints.inTurn(() => save(file)),
+  };
 }
 
 async function startWithInternals(
@@ -154,7 +174,7 @@ export async function runFirstNode(
   const images = new LocalImages(nodeName, () => listUsersWith(internalKubeconfig, deps));
   const target = { node: nodeName, address, podNetworkCidr: ranges.pods[0], features, clock, logger };
   const from = stateFile !== undefined && pathExists(stateFile) ? stateFile : options.from;
-  const saved = from === undefined ? undefined : await openSavedNode(from, target, options);
+  const saved = from === undefined ? undefined : await openNode(from, target, options);
   const mounts = mountPoints().map((mount) => mount.path);
   const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images, mounts));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
@@ -186,7 +206,7 @@ export async function runFirstNode(
   const kubeconfigOf = async (user: string): Promise<string> =>
     adminKubeconfig(controlPlane.url, identity.ca.certPem, await identity.issue(user, 'system:masters'));
   const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
-  const { promise: ready, resolve: markReady } = Promise.withResolvers<ControlHandlers>();
+  const { promise: ready, resolve: markReady } = Promise.withResolvers<ReadyNode>();
   const files = new NodeFiles();
   const internalConfig = await kubeconfigOf('kubernetes-admin');
   const client = connectClient(parseKubeconfig(internalConfig, { file: internalKubeconfig }), deps);
@@ -248,20 +268,17 @@ export async function runFirstNode(
       );
     }
     const isStored = saved !== undefined && from === stateFile;
-    if (!isStored) await states.discardFormer();
+    if (!isStored && isContainer) await states.discardFormer();
     // Persist new keys and a new version now, so that they survive a power failure.
     if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
-    markReady({
-      states,
-      images,
-      notReady,
-      save: () =>
-        saveNode({
-          ...parts,
-          bootMs,
-          pods: { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') },
-        }),
-    });
+    const save = (file: string): Promise<SaveResult> => {
+      const pods = { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') };
+      return saveNode(
+        { ...parts, bootMs, pods, flags: options.savedFlags, nodeNetwork: containerNodeNetwork(ranges) },
+        file,
+      );
+    };
+    markReady({ parts: nodeParts(images, states, save), notReady, workDirectory: imagesDirectory });
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all([...running, runServices([ingressInstaller(client, deps)], signal)]);
   } finally {

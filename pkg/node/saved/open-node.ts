@@ -1,26 +1,38 @@
-import { mkdir } from 'node:fs/promises';
+/** Opens what a quick node starts from: its state file, or a saved cluster. */
+import { createReadStream } from 'node:fs';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Readable } from 'node:stream';
 import type { Features } from '../../api/features/features.ts';
-import type { ServiceDependencies } from '../../base/lifecycle.ts';
-import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { OptionError } from '../../base/option-error.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
-import { memberStream } from '../../cluster/saved-files/archive.ts';
-import { requireArchitecture } from '../../cluster/saved-files/manifest.ts';
+import { isWhiteout, type TarRules } from '../../base/archive/tar-filter.ts';
+import { paddedSize } from '../../base/archive/tar-header.ts';
+import { Input, readEntry } from '../../base/archive/tar-input.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
+import { OptionError } from '../../base/option-error.ts';
+import { quickStateFile } from '../../cluster/model/config/quick-node.ts';
+import { pathOnNode } from '../../cluster/model/state/node-disk.ts';
+import type { ClusterManifest } from '../../cluster/saved-files/cluster-file.ts';
+import {
+  openSavedCluster,
+  requireOneQuickNode,
+  type SavedCluster,
+} from '../../cluster/saved-files/container/saved-cluster.ts';
+import { decompress } from '../../cluster/saved-files/disk-files.ts';
 import { imageAliases } from '../../cluster/saved-files/image-aliases.ts';
-import type { SavedState } from '../../libraries/saved-state/saved-state.ts';
-import { readPart, type NodeFile, type SavedKeys, type SavedPart } from '../../cluster/saved-files/node-file.ts';
-import type { SavedNodeImages } from './node-images.ts';
-import { expectedOf, type ExpectedWorkloads } from './expected-workloads.ts';
-import { relocateObjects, type NodeLocation } from './relocate-objects.ts';
-import { unpackObjects } from '../../libraries/saved-state/packed-objects.ts';
-import { restoreVolumes } from './restore-volumes.ts';
-import { kubeletRoot } from './volume-paths.ts';
+import { requireArchitecture } from '../../cluster/saved-files/manifest.ts';
+import { type NodeFile, readPart, type SavedKeys } from '../../cluster/saved-files/node-file.ts';
 import { openSavedFile } from '../../cluster/saved-files/open-saved-file.ts';
-import { describeFailure } from '../../cluster/saved-files/saved-file-error.ts';
+import { damaged, describeFailure } from '../../cluster/saved-files/saved-file-error.ts';
+import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
+import { unpackObjects } from '../../libraries/saved-state/packed-objects.ts';
+import type { SavedState } from '../../libraries/saved-state/saved-state.ts';
+import { imagesDirectory, type LocalImages } from '../images/local-images.ts';
+import { expectedOf, type ExpectedWorkloads } from './expected-workloads.ts';
+import { type NodeLocation, relocateObjects } from './relocate-objects.ts';
+import { restoreVolumes } from './restore-volumes.ts';
+import { isPodData, kubeletRoot, volumePaths } from './volume-paths.ts';
 
 /** The node on which a cluster is restored. */
 export interface RestoreTarget extends NodeLocation, ServiceDependencies {
@@ -29,11 +41,10 @@ export interface RestoreTarget extends NodeLocation, ServiceDependencies {
   readonly features?: Features | undefined;
 }
 
-/** Returns a stream of a member, or undefined if it is absent or empty. */
-function partOf({ file, parts }: NodeFile, name: SavedPart): Readable | undefined {
-  const member = parts.get(name);
-  if (member === undefined || member.bytes === 0) return undefined;
-  return memberStream(file, member);
+/** A saved cluster in a temporary folder. */
+interface ExtractedCluster {
+  readonly folder: string;
+  readonly manifest: ClusterManifest;
 }
 
 export interface OpenedNode {
@@ -42,6 +53,12 @@ export interface OpenedNode {
   /** The objects, adapted to this node. */
   readonly snapshot: MemorySnapshot;
   readonly expected: ExpectedWorkloads;
+  /** Absent for a state file, whose volumes and images are on the node already. */
+  readonly extracted?: ExtractedCluster;
+}
+
+function rejectFile(cause: unknown): never {
+  throw new OptionError(`the saved cluster cannot be opened: ${describeFailure(cause as Error)}`, { cause });
 }
 
 /** Reads the keys and objects. `nowMs` is used for objects that have no creation time. */
@@ -54,21 +71,22 @@ export async function readState(
   return { keys: JSON.parse(keys.toString()) as SavedKeys, state: unpackObjects(objects, nowMs, true, features) };
 }
 
-/** Reads the manifest of a saved cluster. Throws OptionError if this host cannot restore the file. */
-export async function openNodeFile(name: string): Promise<NodeFile> {
+/** Reads the manifest of a saved cluster or a state file. Throws OptionError if this node cannot restore it. */
+export async function openRestorable(name: string): Promise<SavedCluster> {
   try {
-    const file = await openSavedFile(name, 'node');
-    requireArchitecture(name, file.manifest);
-    return file;
+    const saved = await openSavedCluster(name);
+    requireArchitecture(name, saved.manifest);
+    requireOneQuickNode(saved);
+    return saved;
   } catch (cause) {
-    throw new OptionError(`the saved cluster cannot be opened: ${describeFailure(cause as Error)}`, { cause });
+    return rejectFile(cause);
   }
 }
 
-/** Reads a saved cluster except for its volumes and images. Throws if it cannot be restored on this node. */
-export async function openNode(name: string, target: RestoreTarget): Promise<OpenedNode> {
+/** Throws if the objects cannot be restored on this node. `name` is the file to name in errors. */
+export async function openStateFile(stateFile: string, target: RestoreTarget, name = stateFile): Promise<OpenedNode> {
   const { node, clock, logger } = target;
-  const file = await openNodeFile(name);
+  const file = await openSavedFile(stateFile, 'node').catch(rejectFile);
   const { node: savedNode, leftOut } = file.manifest;
   if (savedNode !== node)
     throw new OptionError(
@@ -78,35 +96,85 @@ export async function openNode(name: string, target: RestoreTarget): Promise<Ope
     throw new OptionError(`the saved cluster cannot be opened: ${name} is damaged`, { cause });
   });
   for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'omitted from the saved cluster');
+  return { file, keys, snapshot: relocateObjects(state.snapshot, target), expected: expectedOf(state.snapshot) };
+}
+
+/** The names in the archive begin with a directory and the node's name. */
+const diskDepth = 2;
+
+async function extractStateFile({ folder, manifest }: ExtractedCluster): Promise<string> {
+  using disks = new DisposableStack();
+  const compressed = disks.adopt(createReadStream(path.join(folder, 'disks')), (stream) => stream.destroy());
+  const input = new Input(decompress(manifest.compression, compressed));
+  for (let entry = await readEntry(input); entry !== undefined; entry = await readEntry(input)) {
+    if (pathOnNode(entry.name.split('/').slice(diskDepth).join('/')) === quickStateFile) {
+      const stateFile = path.join(folder, 'state.tar');
+      await writeFile(stateFile, input.stream(entry.size), { mode: 0o600 });
+      return stateFile;
+    }
+    await input.skip(paddedSize(entry.size));
+  }
+  throw new Error('it has no state.tar');
+}
+
+/** Reads the objects of a saved cluster. `restoreVolumesAndImages` restores the rest. */
+export async function openSavedNode(name: string, target: RestoreTarget, work = imagesDirectory): Promise<OpenedNode> {
+  const { manifest, extract } = await openRestorable(name);
+  await mkdir(work, { recursive: true });
+  const extracted = { manifest, folder: await mkdtemp(path.join(work, 'restore-')) };
+  try {
+    await extract(extracted.folder).catch(rejectFile);
+    const stateFile = await extractStateFile(extracted).catch((cause: unknown) =>
+      rejectFile(damaged(name, errorMessage(cause), cause)),
+    );
+    return { ...(await openStateFile(stateFile, target, name)), extracted };
+  } catch (err) {
+    await rm(extracted.folder, { recursive: true, force: true });
+    throw err;
+  }
+}
+
+/** Selects what pods have written on a saved disk, and moves it to its place on the node. */
+export function volumeRules({ isContainer = false }: ClusterManifest, objects: MemorySnapshot): TarRules {
+  const isWanted = isContainer ? (file: string): boolean => file !== quickStateFile : isPodData(volumePaths(objects));
   return {
-    file,
-    keys,
-    snapshot: relocateObjects(state.snapshot, target),
-    expected: expectedOf(state.snapshot),
+    stripComponents: diskDepth,
+    includes(entryPath, entry) {
+      const file = pathOnNode(entryPath);
+      return file !== undefined && !isWhiteout(entry) && isWanted(Buffer.from(file, 'latin1').toString());
+    },
+    rename: (entryPath) => (pathOnNode(entryPath) ?? entryPath).slice(1),
   };
 }
 
-/** Restores the volumes and images. Call this before any pod starts. */
-export async function restoreVolumesAndImages(
-  { file }: OpenedNode,
-  images: SavedNodeImages,
+async function unpackVolumes(
+  opened: OpenedNode,
+  saved: ExtractedCluster,
   mountPoints: readonly string[],
 ): Promise<void> {
-  const unpack = async (): Promise<void> => {
-    const volumes = partOf(file, 'volumes.tar');
-    if (volumes === undefined) return;
-    await restoreVolumes(volumes, mountPoints);
-    await mkdir(kubeletRoot, { recursive: true });
-    await replaceFile(path.join(kubeletRoot, savedAtFile), `${file.manifest.savedAt}\n`);
-  };
-  const importImages = async (): Promise<void> => {
-    await images.start();
-    await images.addAliases(imageAliases(file.manifest.builtImages, images.builtIn()));
-    const archive = partOf(file, 'images.tar');
-    if (archive === undefined) return;
-    await images.load(archive).catch((cause: unknown) => {
-      throw new Error(`cannot import the images of the saved cluster: ${errorMessage(cause)}`, { cause });
-    });
-  };
-  await Promise.all([unpack(), importImages()]);
+  const { manifest, folder } = saved;
+  const disks = decompress(manifest.compression, createReadStream(path.join(folder, 'disks')));
+  await restoreVolumes(disks, mountPoints, volumeRules(manifest, opened.snapshot));
+  await mkdir(kubeletRoot, { recursive: true });
+  await replaceFile(path.join(kubeletRoot, savedAtFile), `${manifest.savedAt}\n`);
+}
+
+async function importImages({ file, extracted }: OpenedNode, images: LocalImages): Promise<void> {
+  await images.start();
+  await images.addAliases(imageAliases((extracted ?? file).manifest.builtImages, images.builtIn()));
+  if (extracted === undefined) return;
+  await images.restore(path.join(extracted.folder, 'images')).catch((cause: unknown) => {
+    throw new Error(`cannot import the images of the saved cluster: ${errorMessage(cause)}`, { cause });
+  });
+}
+
+/** Call this before any pod starts. It removes the temporary files of a saved cluster. */
+export async function restoreVolumesAndImages(
+  opened: OpenedNode,
+  images: LocalImages,
+  mountPoints: readonly string[],
+): Promise<void> {
+  const { extracted } = opened;
+  await Promise.all([extracted && unpackVolumes(opened, extracted, mountPoints), importImages(opened, images)]);
+  if (extracted !== undefined) await rm(extracted.folder, { recursive: true, force: true });
 }

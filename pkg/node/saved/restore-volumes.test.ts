@@ -22,7 +22,7 @@ const archive = (): AsyncIterable<Buffer> =>
 test("restores the node's own files and fills empty mounts, but leaves the files of other mounts alone", async () => {
   const root = tree(['src/main.js', 'src2/main.js', 'config.yaml', otherVolume], 'newer');
   mkdirSync(`${root}/empty`);
-  await restoreVolumes(archive(), ['/', '/var', '/src', '/config.yaml', '/empty'], root);
+  await restoreVolumes(archive(), ['/', '/var', '/src', '/config.yaml', '/empty'], { root });
   const untouchedFiles = savedFiles.filter((name) => readFileSync(path.join(root, name), 'utf8') === 'newer');
   expect(untouchedFiles).toEqual(['src/main.js', 'config.yaml']);
   expect(existsSync(path.join(root, otherVolume))).toBe(false);
@@ -32,7 +32,7 @@ test.each(['/var/lib/coxswain', '/var/lib/coxswain/volumes'])(
   'does not delete volumes in the mount %s',
   async (mount) => {
     const root = tree([otherVolume], 'newer');
-    await expect(restoreVolumes(archive(), ['/', mount], root)).rejects.toThrow('mount an empty directory');
+    await expect(restoreVolumes(archive(), ['/', mount], { root })).rejects.toThrow('mount an empty directory');
     expect(existsSync(path.join(root, otherVolume))).toBe(true);
   },
 );

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { claimDirectoriesRoot } from '../../api/claim-directories.ts';
 import { extractTar } from '../../base/archive/extract-tar.ts';
+import type { TarRules } from '../../base/archive/tar-filter.ts';
 import { isNotFound } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import { OptionError } from '../../base/option-error.ts';
@@ -22,7 +23,7 @@ function hasContent(entry: string): Promise<boolean> {
 export async function restoreVolumes(
   archive: AsyncIterable<Buffer>,
   mountPoints: readonly string[],
-  root = '/',
+  { root = '/', ...rules }: TarRules & { readonly root?: string } = {},
 ): Promise<void> {
   const userMounts = mountPoints.filter((mountPoint) => mountPoint !== '/' && !isBelow(kubeletRoot, [mountPoint]));
   const claims = path.join(root, claimDirectoriesRoot);
@@ -39,7 +40,7 @@ export async function restoreVolumes(
   for (const mountPoint of userMounts.filter((each) => !isBelow(claimDirectoriesRoot, [each]))) {
     if (await hasContent(path.join(root, mountPoint))) exclusions.push(`--exclude=${mountPoint.slice(1)}`);
   }
-  await extractTar(archive, root, { wrap: (tar) => [...tar, ...exclusions] }).catch((cause: unknown) => {
+  await extractTar(archive, root, { ...rules, wrap: (tar) => [...tar, ...exclusions] }).catch((cause: unknown) => {
     throw new Error('cannot extract the volumes of the saved cluster', { cause });
   });
 }

@@ -1,30 +1,26 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { mkdir, mkdtempDisposable, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { tarCreateFlags, tarEnvironment } from '../../base/archive/extract-tar.ts';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
-import { exists } from '../../kubelet/contracts/directory-entries.ts';
-import { bufferMember, type NewMember } from '../../cluster/saved-files/archive.ts';
+import { tarCreateFlags, tarEnvironment } from '../../base/archive/extract-tar.ts';
+import { manifestRoomBytes, writeClusterFile, writeManifest } from '../../cluster/saved-files/cluster-directory.ts';
 import {
-  savedFormat,
-  savedVersion,
-  type SavedKeys,
-  type SavedManifest,
-  type SavedPart,
-} from '../../cluster/saved-files/node-file.ts';
-import type { SavedNodeImages } from './node-images.ts';
+  type ContainerDetails,
+  containerManifest,
+  writeContainerDisk,
+} from '../../cluster/saved-files/container/container-disk.ts';
+import type { SaveResult } from '../../cluster/service/cluster-service.ts';
+import { exists } from '../../kubelet/contracts/directory-entries.ts';
+import { listWrittenPaths } from '../../kubelet/contracts/written-paths.ts';
 import { ObjectPacker } from '../../libraries/saved-state/packed-objects.ts';
+import { imagesDirectory, type LocalImages } from '../images/local-images.ts';
+import { stateManifest, stateMembers, type StateParts } from './state-writer.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 
-export interface SavedParts {
-  readonly node: string;
-  readonly kubernetesVersion: KubernetesVersion;
-  readonly keys: SavedKeys;
-  readonly snapshot: () => MemorySnapshot;
-  readonly currentRevision: () => Promise<number>;
-  readonly images: Pick<SavedNodeImages, 'builtIn' | 'export'>;
+export interface SavedParts extends StateParts, Pick<ContainerDetails, 'flags' | 'nodeNetwork'> {
+  readonly images: Pick<LocalImages, 'builtIn' | 'save'>;
   /** Pauses and resumes all pods of the node. */
   readonly pods: { freeze(): Promise<void>; thaw(): void };
   /** When this container started. */
@@ -32,7 +28,6 @@ export interface SavedParts {
 }
 
 const run = promisify(execFile);
-const work = '/var/lib/coxswain';
 
 /** tar's exit code if a file changed while it was being read. */
 const changedCode = 1;
@@ -52,7 +47,8 @@ async function copyVolumes(
   try {
     await pods.freeze();
     const objects = snapshot();
-    const { whole, ofNode, leftOut } = volumePaths(objects);
+    const mountedEarlier = (await listWrittenPaths()).map((written) => written.path);
+    const { whole, ofNode, leftOut } = volumePaths(objects, mountedEarlier);
     const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
     const [all, each] = [path.join(folder, 'whole'), path.join(folder, 'each')];
     const present = await Promise.all(whole.map(async (name) => ((await exists(name)) ? [name] : [])));
@@ -76,65 +72,33 @@ async function copyVolumes(
   }
 }
 
-/**
- * Saves the cluster to files in a new directory, which the caller removes. A tar archive of these files, in this order,
- * is what `readNodeFile` reads.
- */
-export async function saveNode(
-  parts: SavedParts,
-): Promise<{ readonly folder: string; readonly files: readonly string[] }> {
-  const folder = await mkdtemp(path.join(work, 'save-'));
-  try {
-    return { folder, files: await writeParts(folder, parts) };
-  } catch (err) {
-    await rm(folder, { recursive: true, force: true });
-    throw err;
-  }
-}
-
-async function writeParts(folder: string, parts: SavedParts): Promise<readonly string[]> {
-  const files: SavedPart[] = ['objects.json.gz', 'keys.json', 'volumes.tar'];
-  const { objects, leftOut } = await copyVolumes(folder, parts);
+/** Saves a node that is a container, in the format of `coxswain save`. */
+export async function saveNode(parts: SavedParts, file: string): Promise<SaveResult> {
+  // The images are linked, which needs their file system.
+  await mkdir(imagesDirectory, { recursive: true });
+  await using work = await mkdtempDisposable(path.join(imagesDirectory, 'save-'));
+  const folder = work.path;
+  const startMs = performance.now();
+  const { objects, leftOut: leftOutVolumes } = await copyVolumes(folder, parts);
+  const pausedMs = Math.round(performance.now() - startMs);
   // Export the images after the objects, so that every image that a pod used is included.
-  const images = path.join(folder, 'images.tar');
-  const partial = await parts.images.export(images);
-  if (await exists(images)) files.push('images.tar');
-  const members = await stateMembers(parts, await new ObjectPacker().pack(objects), [
-    ...leftOut,
-    ...partial.map((name) => `image ${name}: it is incomplete on the node, and will be pulled again from its registry`),
-  ]);
-  for (const { name, content } of members) await writeFile(path.join(folder, name), content());
-  return ['manifest.json', ...files];
-}
-
-export type StateParts = Pick<SavedParts, 'node' | 'kubernetesVersion' | 'keys' | 'snapshot' | 'currentRevision'> & {
-  readonly images: Pick<SavedNodeImages, 'builtIn'>;
-};
-
-/** Returns the members of an archive with a cluster's keys and packed objects, without its volumes and images. */
-export async function stateMembers(
-  { node, kubernetesVersion, keys, images, currentRevision }: StateParts,
-  objects: readonly Buffer[],
-  leftOut: readonly string[],
-): Promise<readonly NewMember[]> {
-  const manifest: SavedManifest = {
-    format: savedFormat,
-    version: savedVersion,
-    kubernetesVersion,
-    savedAt: new Date().toISOString(),
-    processor: process.arch,
-    node,
-    revision: await currentRevision(),
-    builtImages: images.builtIn(),
-    leftOut,
-  };
-  return [
-    manifestMember(manifest),
-    bufferMember('objects.json.gz', ...objects),
-    bufferMember('keys.json', Buffer.from(JSON.stringify(keys))),
+  const { builtImages, ownImages, incomplete } = await parts.images.save(path.join(folder, 'images'));
+  const leftOut = [
+    ...leftOutVolumes,
+    ...incomplete.map(
+      (name) => `image ${name}: it is incomplete on the node, and will be pulled again from its registry`,
+    ),
   ];
-}
 
-export function manifestMember(manifest: SavedManifest): NewMember {
-  return bufferMember('manifest.json', Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`));
+  const manifest = await stateManifest(parts, leftOut);
+  const state = stateMembers(manifest, parts.keys, await new ObjectPacker().pack(objects));
+  const volumes = path.join(folder, 'volumes.tar');
+  await writeContainerDisk(folder, { state, volumes: createReadStream(volumes) }, manifestRoomBytes);
+  const diskBytes = state.reduce((sum, { bytes }) => sum + bytes, (await stat(volumes)).size);
+  await writeManifest(
+    folder,
+    containerManifest(manifest, { ...parts, diskBytes, builtImages, ownImages: [...ownImages] }),
+  );
+  await writeClusterFile(folder, file);
+  return { bytes: (await stat(file)).size, pausedMs, leftOut };
 }

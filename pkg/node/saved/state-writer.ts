@@ -1,17 +1,65 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { isTemporaryName, replaceFile } from '../../base/files/replace-file.ts';
-import { memberStream, type NewMember, writeArchive } from '../../cluster/saved-files/archive.ts';
-import type { NodeFile } from '../../cluster/saved-files/node-file.ts';
+import { bufferMember, memberStream, type NewMember, writeArchive } from '../../cluster/saved-files/archive.ts';
+import {
+  type NodeFile,
+  savedFormat,
+  type SavedKeys,
+  type SavedManifest,
+  savedVersion,
+} from '../../cluster/saved-files/node-file.ts';
 import { ObjectPacker } from '../../libraries/saved-state/packed-objects.ts';
-import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
 /** Changes must be on disk within ten seconds. Half of that time is left for the write. */
 const checkEveryMs = 5_000;
+
+export interface StateParts {
+  readonly node: string;
+  readonly kubernetesVersion: KubernetesVersion;
+  readonly keys: SavedKeys;
+  readonly snapshot: () => MemorySnapshot;
+  readonly currentRevision: () => Promise<number>;
+  readonly images: { builtIn(): readonly string[] };
+}
+
+export async function stateManifest(parts: StateParts, leftOut: readonly string[]): Promise<SavedManifest> {
+  const { node, kubernetesVersion, images, currentRevision } = parts;
+  return {
+    format: savedFormat,
+    version: savedVersion,
+    kubernetesVersion,
+    savedAt: new Date().toISOString(),
+    processor: process.arch,
+    node,
+    revision: await currentRevision(),
+    builtImages: images.builtIn(),
+    leftOut,
+  };
+}
+
+function manifestMember(manifest: SavedManifest): NewMember {
+  return bufferMember('manifest.json', Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`));
+}
+
+/** Returns the members of a state file, with these packed objects. */
+export function stateMembers(
+  manifest: SavedManifest,
+  keys: SavedKeys,
+  objects: readonly Buffer[],
+): readonly NewMember[] {
+  return [
+    manifestMember(manifest),
+    bufferMember('objects.json.gz', ...objects),
+    bufferMember('keys.json', Buffer.from(JSON.stringify(keys))),
+  ];
+}
 
 function writeStateFile(file: string, members: readonly NewMember[]): Promise<void> {
   return replaceFile(file, (handle) => writeArchive(handle, members), { mode: 0o600 });
@@ -64,7 +112,8 @@ export class StateWriter implements Runnable {
     const snapshot = this.#parts.snapshot();
     if (isForced || this.#revision === undefined || this.#packer.hasChanged(snapshot)) {
       this.#revision = undefined;
-      await writeStateFile(this.#file, await stateMembers(this.#parts, await this.#packer.pack(snapshot), []));
+      const objects = await this.#packer.pack(snapshot);
+      await writeStateFile(this.#file, stateMembers(await stateManifest(this.#parts, []), this.#parts.keys, objects));
     }
     this.#revision = revision;
   }

@@ -34,8 +34,8 @@ export interface VolumePaths {
   readonly leftOut: readonly string[];
 }
 
-/** Returns the paths that hold the data of all volumes. */
-export function volumePaths(snapshot: MemorySnapshot): VolumePaths {
+/** Returns the paths that hold the data of all volumes. `mountedEarlier` adds those of pods that may be gone. */
+export function volumePaths(snapshot: MemorySnapshot, mountedEarlier: readonly string[] = []): VolumePaths {
   const whole = [claimDirectoriesRoot];
   const ofNode = new Set<string>();
   const leftOut: string[] = [];
@@ -62,7 +62,29 @@ export function volumePaths(snapshot: MemorySnapshot): VolumePaths {
       else leftOut.push(`${owner}: it is in memory, and is restored empty`);
     }
   }
+  for (const directory of mountedEarlier) {
+    const isOwn = isBelow(directory, [claimDirectoriesRoot, ...ephemeralPaths, ...componentPaths]);
+    if (directory.startsWith('/') && !isOwn) ofNode.add(directory);
+  }
   return { whole, ofNode: [...ofNode], leftOut };
+}
+
+/** Where a node in namespaces has the files of its boot and its logs. A more specific directory comes first. */
+const bootDirectories = [
+  ...['/etc/containerd', '/etc/coxswain', '/etc/systemd', '/etc/ssl', '/etc'],
+  ...['/usr/bin', '/usr/local/bin', '/usr/lib/coxswain', '/usr/lib/systemd', '/usr/lib/modules'],
+  ...['/opt/cni', '/opt/containerd', '/var/log'],
+];
+
+/** Returns a predicate for the files on the disk of a node in namespaces that pods have written. */
+export function isPodData({ whole, ofNode }: VolumePaths): (file: string) => boolean {
+  return (file) => {
+    if (isBelow(file, whole)) return true;
+    if (isBelow(file, [...ephemeralPaths, ...componentPaths])) return false;
+    const bootDirectory = bootDirectories.find((directory) => isBelow(file, [directory]));
+    if (bootDirectory === undefined) return true;
+    return ofNode.some((mounted) => mounted.startsWith(`${bootDirectory}/`) && isBelow(file, [mounted]));
+  };
 }
 
 /**

@@ -2,8 +2,8 @@ import { replaceExports, SimulatedHost } from '../../base/testing/simulated-host
 
 const host = new SimulatedHost();
 const client = { call: jest.fn(), close: jest.fn() };
-replaceExports('cluster/modes/quick/control-client', { ControlClient: jest.fn(() => client) });
-replaceExports('host/admin-kubeconfig', { loadAdminConfig: () => ({}) });
+replaceExports('cluster/host/control-client', { ControlClient: jest.fn(() => client) });
+replaceExports('cluster/host/admin-kubeconfig', { loadAdminConfig: () => ({}) });
 
 async function stop(): Promise<readonly string[]> {
   await (await import('./stop-kubelet.ts')).stopKubelet();

@@ -107,7 +107,7 @@ function hostWith(afterStart = (): void => undefined) {
   const backendOf = async (context: BackendContext): Promise<ClusterBackend> => {
     const backend = await openBackend(context);
     Object.assign(backend, { provideDisks: undefined, bootNodes: undefined });
-    backend.finishStart = async ({ plan }) => {
+    backend.start = async ({ plan }) => {
       if (plan === 'reset')
         await resetDisks(path.join(context.stateDirectory, 'sandbox'), async () => {}, context.host.progress);
       await bringUp(context);

@@ -118,7 +118,7 @@ function changeLink(isUp: boolean): DockerHandler {
     const [network, name] = line.args;
     const container = findContainer(containers, name);
     if (container === undefined || network !== kindNetwork) return undefined;
-    await setNodeLink(await container.cluster.open(), container.name, isUp);
+    await setNodeLink(container.cluster, container.name, isUp);
     return 0;
   };
 }

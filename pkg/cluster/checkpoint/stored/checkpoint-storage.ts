@@ -17,6 +17,7 @@ export interface CheckpointStorage {
   save(name: string, saved: SavedObjects): Promise<void>;
   load(name: string, store: Pick<ObjectStore, 'decode'>): Promise<SavedObjects>;
   remove(name: string): Promise<void>;
+  listNames(): Promise<readonly string[]>;
   listVolumesIds(): Promise<readonly string[]>;
 }
 

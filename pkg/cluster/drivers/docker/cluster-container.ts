@@ -1,9 +1,11 @@
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
+import type { Caller } from '../../service/call-protocol.ts';
+import { type Connect, sendCall } from '../../service/send-call.ts';
+import type { AgentMethods, NodeState } from './agent-methods.ts';
 import { clusterDirectory, volumeMount } from './container-config.ts';
-import { openCommand } from './container-exec.ts';
+import { connectCommand, openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchive, installationStamp } from './container-files.ts';
 import { NestedNode } from './container-node.ts';
 import { unlessMissing } from './engine.ts';
@@ -19,7 +21,7 @@ export function containerCommand(label: string, ...args: readonly string[]): str
 
 /**
  * The container in which a cluster runs with the namespaces driver. All its data is in the engine's volume: a copy of
- * Coxswain in `installation`, the cluster in `state`, and the file that is on its way to or from the host.
+ * Coxswain in `installation`, the cluster in `state`, and the file that is on its way from the host.
  */
 export class ClusterContainer {
   readonly container: Docker.Container;
@@ -57,9 +59,13 @@ export class ClusterContainer {
       await this.container.putArchive(part, { path: volumeMount.Target });
   }
 
-  /** Calls a method of the agent. See pkg/cluster/container-agent.ts. */
-  call(method: string, params: unknown, caller?: AgentCaller): Promise<unknown> {
-    return callAgent(this.container, containerCommand(this.#label, 'cluster', 'agent'), { method, params }, caller);
+  /** Starts the agent for one call. See pkg/cluster/container-agent.ts. */
+  readonly connect: Connect = (input) =>
+    connectCommand(this.container, containerCommand(this.#label, 'cluster', 'agent'), input);
+
+  agent(caller?: Caller): AgentMethods {
+    const remoteMethod = (method: string) => (params: object) => sendCall(this.connect, { method, params }, caller);
+    return new Proxy({} as AgentMethods, { get: (_, method: string) => remoteMethod(method) });
   }
 
   /** Starts cluster-container.sh, and returns its standard input and output. */
@@ -74,14 +80,11 @@ export class ClusterContainer {
   nodesOf(states: readonly NodeState[]): readonly NestedNode[] {
     const shell = containerCommand(this.#label, 'shell', `--state-dir=${this.directory}/state`);
     return states.map((state) => {
-      const { name } = state;
-      return new NestedNode(state, this.container, [...shell, name, '--'], (method, params) =>
-        this.call(method, params),
-      );
+      return new NestedNode(state, this.container, [...shell, state.name, '--'], this.agent());
     });
   }
 
   async nodes(): Promise<readonly NestedNode[]> {
-    return this.nodesOf((await this.call('nodes', {})) as readonly NodeState[]);
+    return this.nodesOf(await this.agent().nodes({}));
   }
 }

@@ -3,12 +3,14 @@ import { type Duplex, PassThrough, Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container, Exec } from 'dockerode';
+import { advice, coxswain } from '../../../base/advice.ts';
 import { failOnBrokenPipe } from '../../../base/broken-pipe.ts';
 import { drained } from '../../../base/drained.ts';
 import { countStreamedBytes } from '../../../base/memory/streamed-bytes.ts';
 import { sendAtOnce } from '../../../base/splice.ts';
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../model/contracts/node.ts';
+import type { CallResponse } from '../../service/send-call.ts';
 import { OutputReader } from '../../../transport/docker-output.ts';
 import { joinStreams } from '../../../base/join-streams.ts';
 
@@ -80,6 +82,27 @@ export async function openCommand(container: Container, command: readonly string
   const { stream, stdout, stderr } = await start(container, command, true);
   stderr.pipe(process.stderr, { end: false });
   return joinStreams(stdout, stream);
+}
+
+/** Starts a command in a container that serves one call. */
+export async function connectCommand(
+  container: Container,
+  command: readonly string[],
+  input: Readable,
+): Promise<CallResponse> {
+  const { run, stream, stdout, stderr } = await start(container, command, true);
+  input.pipe(stream);
+  const errors = text(stderr);
+  return {
+    output: stdout,
+    explainEnd: async () =>
+      new ClusterError(
+        'command-failed',
+        `the command in the cluster's container exited with code ${await exitCodeOf(run)}: ${(await errors).trim().slice(-2000)}`,
+        advice`check that the engine is running and has free memory and disk space; ${coxswain('stop', '--force')} stops the container`,
+      ),
+    [Symbol.dispose]: () => void stream.destroy(),
+  };
 }
 
 export async function isContainerRunning(container: Container): Promise<boolean> {

@@ -3,7 +3,7 @@ import { advice, type Advice, coxswain } from '../../../base/advice.ts';
 import { hostnameOfNode } from '../../model/contracts/topology.ts';
 import type { ClusterNode, CommandOptions, CommandResult } from '../../model/contracts/node.ts';
 import { RemoteNode } from '../../host/remote-node.ts';
-import type { NodeAction, NodeState } from './agent-protocol.ts';
+import type { AgentMethods, NodeAction, NodeState } from './agent-methods.ts';
 import { attachCommand, execCommand } from './container-exec.ts';
 
 /** A node whose commands run through `docker exec`. */
@@ -54,23 +54,18 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
 
 /** A node of the namespaces driver that runs in a cluster's container. */
 export class NestedNode extends ContainerNode {
-  readonly #callAgent: (method: string, params: object) => Promise<unknown>;
-  constructor(
-    state: NodeState,
-    container: Container,
-    enter: readonly string[],
-    callAgent: (method: string, params: object) => Promise<unknown>,
-  ) {
+  readonly #agent: AgentMethods;
+  constructor(state: NodeState, container: Container, enter: readonly string[], agent: AgentMethods) {
     super(state, container, enter);
-    this.#callAgent = callAgent;
+    this.#agent = agent;
   }
 
-  #act(action: NodeAction): Promise<unknown> {
-    return this.#callAgent('node', { name: this.name, action });
+  #act(action: NodeAction): Promise<void> {
+    return this.#agent.node({ name: this.name, action });
   }
 
   async setPaused(isPaused: boolean): Promise<void> {
-    await this.#callAgent('pause', { name: this.name, isPaused });
+    await this.#agent.pause({ name: this.name, isPaused });
     this.isPaused = isPaused;
   }
 

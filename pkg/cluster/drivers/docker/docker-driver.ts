@@ -81,14 +81,14 @@ export class DockerDriver {
     if (isRunning && !fits) await shutDown();
     const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config);
     const cluster = new ClusterContainer(container, label);
-    if (isRunning && fits) await this.update(cluster);
+    if (isRunning && fits) await this.#update(cluster);
     await progress.phase('container started', async (detail) => {
       detail('copying Coxswain');
       if (!(await cluster.has(this.#options))) await cluster.install(this.#options);
       const files = [
         { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
         await loginsFile(settings.network, process.env),
-        // The next boot drops the copy that `update` made, because the image is now this release's.
+        // The next boot drops the copy that `#update` made, because the image is now this release's.
         ...(fits && isRunning ? [] : [{ target: '/use-nodes-of-image', content: '', mode: 0o644 }]),
       ];
       await container.putArchive(archiveOf(files), { path: '/' });
@@ -112,7 +112,7 @@ export class DockerDriver {
   }
 
   /** Gives a running container this installation, the nodes from the image of this release, and its logins. */
-  async update(cluster: ClusterContainer): Promise<void> {
+  async #update(cluster: ClusterContainer): Promise<void> {
     if (await cluster.has(this.#options)) return;
     const copy = [imageScript, 'copy-nodes', cluster.installationDirectory];
     if ((await runOnVolume(this.#objects.engine.docker, await this.#ensureImage(), copy)) !== 0)

@@ -1,8 +1,6 @@
-import { advice, coxswain } from '../../../base/advice.ts';
 import { isComponentImage } from '../../images/store/built-in-images.ts';
 import type { BlobStores } from '../../images/oci/blob-stores.ts';
-import { userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
-import { listedImages } from '../../images/ctr-tables.ts';
+import { clusterBlobStores, userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
 import { namedRow } from '../../images/oci/image-archives.ts';
 import type { ImageUser } from '../../images/retention/image-users.ts';
 import {
@@ -19,19 +17,6 @@ import {
   type LayoutImage,
 } from '../../images/oci/layout-index.ts';
 import { isPinned, readReplacedBuilds } from '../../images/retention/replaced-builds.ts';
-import { ClusterError } from '../../model/contracts/cluster-error.ts';
-import { hostnameOfNode } from '../../model/contracts/topology.ts';
-import type { ClusterNode } from '../../model/contracts/node.ts';
-
-export async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[]> {
-  const { code, stdout, stderr } = await node.exec(['ctr', '-n', 'k8s.io', 'images', 'ls']);
-  if (code === 0) return listedImages(stdout);
-  throw new ClusterError(
-    'command-failed',
-    `cannot list the images on ${hostnameOfNode(node)}: ${stderr.trim()}`,
-    advice`check /var/log/containerd.log (${coxswain('shell', hostnameOfNode(node))}); run ${coxswain('start')} to restart stopped services`,
-  );
-}
 
 /**
  * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
@@ -98,4 +83,25 @@ export function imagesToSave(
   const userRows = new Map(userImages(places).map((row) => [imageName(row), row]));
   const rows = [...images].map(([name, image]) => withOrigin(image, userRows.get(name)));
   return { images: rows, incomplete: [...incomplete] };
+}
+
+/** The names that the manifest of a saved cluster lists. */
+export interface SavedImageNames extends Pick<SavedImages, 'incomplete'> {
+  readonly builtImages: readonly string[];
+  readonly ownImages: ReadonlySet<string>;
+}
+
+/** Writes the images of a saved cluster to a new OCI layout. */
+export async function saveImages(
+  layout: string,
+  places: ImagePlaces,
+  onNodes: readonly LayoutImage[],
+  users: readonly ImageUser[] | undefined,
+): Promise<SavedImageNames> {
+  const stores = clusterBlobStores(places);
+  const { images, incomplete } = imagesToSave(places, onNodes, stores, users);
+  await stores.writeLayout(layout, images);
+  const ownImages = new Set(images.map(imageName));
+  const builtNames = new Set(onNodes.filter(isBuiltImage(places.layout)).map(imageName));
+  return { builtImages: [...builtNames.difference(ownImages)].sort(), ownImages, incomplete };
 }

@@ -3,7 +3,7 @@ import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { isControlPlane, type NodeSpec } from '../../model/contracts/topology.ts';
 import { specOfNodes, withChanges, type CompleteSpec } from '../../model/settings/cluster-spec.ts';
 import { withoutGoneCas } from '../../host/host-paths.ts';
-import type { BackendContext, ClusterStatus, StartRequest } from '../../drivers/backend.ts';
+import type { BackendContext, ClusterStatus, StartedCluster, StartRequest } from '../../drivers/backend.ts';
 import type { ClusterContainer } from '../../drivers/docker/cluster-container.ts';
 import { labelFilter } from '../../drivers/docker/cluster-engine.ts';
 import { containerName, portLabel } from '../../drivers/docker/container-config.ts';
@@ -12,6 +12,7 @@ import { DockerBackend, specsInContainer } from '../../drivers/docker/docker-bac
 import { DockerDriver } from '../../drivers/docker/docker-driver.ts';
 import type { EngineObjects } from '../../drivers/docker/engine-objects.ts';
 import { shutDown, throwIfInterrupted, type ShutdownResult } from '../../modes/shutdown/shut-down.ts';
+import { sendCall } from '../../service/send-call.ts';
 import { conversionPaths, type Conversion } from './conversion.ts';
 import { copyNodes } from './copy-nodes.ts';
 import { NodeContainer } from './node-container.ts';
@@ -43,9 +44,9 @@ export class NodeContainersBackend extends DockerBackend {
   }
 
   /** Without a record and a kubeconfig, the migration does not look for the nodes. A start would create new ones. */
-  override async provideDisks(request: StartRequest): Promise<void> {
+  override async start(request: StartRequest): Promise<StartedCluster> {
     await this.convert();
-    await super.provideDisks(request);
+    return super.start(request);
   }
 
   /** Returns the settings, with those that only the containers have. */
@@ -91,7 +92,7 @@ export class NodeContainersBackend extends DockerBackend {
       ),
       containerIds: nodes.map(({ container }) => container.id),
     };
-    await cluster.call('adoptNodes', conversion, { progress, print });
+    await sendCall(cluster.connect, { method: 'adoptNodes', params: conversion }, { progress, print });
     signal?.throwIfAborted();
   }
 

@@ -1,4 +1,4 @@
-import { balancerPool, isControlPlane, type NodeService } from '../contracts/topology.ts';
+import { balancerPool, hostnameOfNode, isControlPlane, type NodeService } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
 /** The name of a node that no driver has named. */
@@ -18,7 +18,7 @@ export const joinFile = '/etc/kubernetes/node.conf';
 /** Returns the only service of a quick node apart from its container runtime. */
 export function singleNodeService(
   flags: readonly string[],
-  node: Pick<ClusterNode, 'name' | 'ip' | 'ipv6'>,
+  node: Pick<ClusterNode, 'name' | 'hostname' | 'ip' | 'ipv6'>,
 ): NodeService {
   const controls = [
     `--state=${quickStateFile}`,
@@ -28,7 +28,7 @@ export function singleNodeService(
   const own = isControlPlane(node) ? controls : [`--join=${joinFile}`];
   return {
     name: 'single-node',
-    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...flags],
+    command: ['coxswain', 'single-node', `--node-name=${hostnameOfNode(node)}`, ...own, ...flags],
   };
 }
 

@@ -1,6 +1,7 @@
 /** The commands that each driver supports. The settings table says which settings it supports. */
 import { advice, type Advice, coxswain, formatAdvice, joinAdvice, setting } from '../../../base/advice.ts';
 import { OptionError } from '../../../base/option-error.ts';
+import { ClusterError } from './cluster-error.ts';
 
 export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
 export type DriverName = (typeof driverNames)[number];
@@ -71,12 +72,22 @@ export function unsupportedError(what: Advice, driver: DriverName, others: reado
   return new OptionError(advice`${what}: not supported by the ${driver} driver; ${fix}`);
 }
 
-export function missingFeatureError(driver: DriverName, feature: DriverFeature): OptionError {
-  const others = driverNames.filter((other) => driverTraits[other].hasFeatures);
-  return unsupportedError(feature === '--from' ? setting('from') : feature, driver, others);
-}
+const savingFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'reset'];
 
-/** Throws an OptionError if the driver lacks the feature. */
-export function requireFeatures(driver: DriverName, feature: DriverFeature): void {
-  if (!driverTraits[driver].hasFeatures) throw missingFeatureError(driver, feature);
+/** Throws if a cluster with these settings lacks the feature. */
+export function requireFeature(
+  { driver, runtime }: { readonly driver: DriverName; readonly runtime?: string | undefined },
+  feature: DriverFeature,
+): void {
+  if (!driverTraits[driver].hasFeatures) {
+    const others = driverNames.filter((other) => driverTraits[other].hasFeatures);
+    throw unsupportedError(feature === '--from' ? setting('from') : feature, driver, others);
+  }
+  if (runtime === 'docker' && savingFeatures.includes(feature)) {
+    throw new ClusterError(
+      'command-failed',
+      `${feature}: not supported with the Docker runtime, because Docker's images cannot be saved`,
+      advice`create a cluster without ${setting('runtime', 'docker')}`,
+    );
+  }
 }

@@ -4,7 +4,7 @@
 import { attempt } from '../../../base/errors.ts';
 import { isJsonObject } from '../../../base/json.ts';
 import { findKubernetesVersion, unrecordedVersion } from '../../../base/kubernetes-version.ts';
-import { lastRangeFlag, rangesOf } from '../config/address-ranges.ts';
+import { type ClusterRanges, lastRangeFlag, rangesOf } from '../config/address-ranges.ts';
 import { argsOf, componentNames, type ComponentArg } from '../config/component-settings.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { specOfRanges, type ClusterSpec, type CompleteSpec } from './cluster-spec.ts';
@@ -17,13 +17,22 @@ export function quickFlags(spec: CompleteSpec): readonly string[] {
     ),
     ...spec.extraArgs.filter(({ node }) => node !== undefined),
   ];
-  const ranges = rangesOf(spec);
+  return formatQuickFlags({ ...spec, ranges: rangesOf(spec), args });
+}
+
+interface QuickSettings extends Pick<CompleteSpec, 'fastTimers' | 'kubernetesVersion'> {
+  readonly ranges: ClusterRanges;
+  /** Without those of fast timers. */
+  readonly args: readonly ComponentArg[];
+}
+
+export function formatQuickFlags({ ranges, args, fastTimers, kubernetesVersion }: QuickSettings): readonly string[] {
   return [
     `--pod-network-cidr=${ranges.pods.join()}`,
     `--service-cidr=${ranges.services.join()}`,
     ...(args.length === 0 ? [] : [`--extra-args=${JSON.stringify(args)}`]),
-    ...(spec.fastTimers ? ['--fast-timers'] : []),
-    `--kubernetes-version=${spec.kubernetesVersion}`,
+    ...(fastTimers ? ['--fast-timers'] : []),
+    `--kubernetes-version=${kubernetesVersion}`,
   ];
 }
 

@@ -44,17 +44,29 @@ export const diskDirectories: readonly string[] = [
 /** containerd's root, relative to the disk. */
 export const containerdRootOnDisk = 'var-lib/containerd';
 
+const mountsOfDisk: Readonly<Record<string, string>> = {
+  ...plainDirectories,
+  [diskOverlays.etc.upper]: diskOverlays.etc.target,
+  [diskOverlays.cni.upper]: diskOverlays.cni.target,
+};
+
 /**
  * Returns where a disk stores the file that its node sees at the absolute path `file`. A file of the root filesystem is
  * there only if the node has changed it. Symbolic links are not resolved.
  */
 export function pathOnDisk(disk: string, file: string): string {
-  const { root, etc, cni } = diskOverlays;
-  const mounts = { ...plainDirectories, [etc.upper]: etc.target, [cni.upper]: cni.target };
-  for (const [source, target] of Object.entries(mounts)) {
+  for (const [source, target] of Object.entries(mountsOfDisk)) {
     if (`${file}/`.startsWith(`${target}/`)) return path.join(disk, source, file.slice(target.length));
   }
-  return path.join(disk, root.upper, file);
+  return path.join(disk, diskOverlays.root.upper, file);
+}
+
+/** Reverses `pathOnDisk` for a path that is relative to a disk. Returns undefined for what the node does not see. */
+export function pathOnNode(entry: string): string | undefined {
+  const source = Object.keys(mountsOfDisk).find((directory) => `${entry}/`.startsWith(`${directory}/`));
+  if (source !== undefined) return `${mountsOfDisk[source]}${entry.slice(source.length)}`;
+  const { upper } = diskOverlays.root;
+  return entry.startsWith(`${upper}/`) ? entry.slice(upper.length) : undefined;
 }
 
 const checkpointsName = 'coxswain-checkpoints';
@@ -63,9 +75,6 @@ const checkpointsName = 'coxswain-checkpoints';
 export const checkpointPaths = {
   objects: `/var/lib/${checkpointsName}/objects`,
   volumes: `/var/lib/${checkpointsName}/volumes`,
-  /** For the checkpoints of a quick cluster's control API. */
-  snapshotObjects: `/var/lib/${checkpointsName}/snapshot-objects`,
-  snapshotVolumes: `/var/lib/${checkpointsName}/snapshot-volumes`,
 } as const;
 
 /** The volumes of a kind cluster, as its nodes see them. deploy/node/init-node.sh makes this mount. */

@@ -152,7 +152,7 @@ export class KubeadmBootstrap implements Bootstrap {
     return runningKubeadmVersion(this.#options, this.#booted.nodes);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#connected?.close();
   }
 

@@ -147,6 +147,9 @@ export class QuickBootstrap implements Bootstrap {
   async runningVersion(): Promise<KubernetesVersion> {
     return this.#options.driver.quickVersion;
   }
+
+  /** Each call of the control API closes its own connection. */
+  [Symbol.dispose](): void {}
 }
 
 /** Calls the control API with the administrator's credentials from the node. */

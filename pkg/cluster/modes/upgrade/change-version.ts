@@ -12,11 +12,12 @@ import type { ClusterNode } from '../../model/contracts/node.ts';
 import { QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
 import { hostnameOfNode, isControlPlane } from '../../model/contracts/topology.ts';
 import { connectAdmin, waitForClusterNodes } from '../../readiness/admin-client.ts';
-import { installsPodNetwork, type BringUpOptions, bootNodes, rerunBootstrap } from '../bootstrap.ts';
+import { installsPodNetwork, type BringUpOptions, bootNodes, startKubernetes } from '../bootstrap.ts';
 import { mustExec, readFileIfExists } from '../../readiness/node-commands.ts';
 import { WorkloadsNotReadyError } from '../../readiness/wait-for-pods.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
+import { stepRunner } from '../../host/step-runner.ts';
 import { driverTraits } from '../../model/contracts/driver-features.ts';
 
 export interface VersionChange {
@@ -119,7 +120,8 @@ async function restartQuickNodes(
   const booted = await bootNodes({ ...options, hasImages: true }, (images, detail) =>
     driver.up(images, detail, options.shutDown),
   );
-  const notReady = await rerunBootstrap(new QuickBootstrap(options, booted), options.signal);
+  using bootstrap = new QuickBootstrap(options, booted);
+  const notReady = await startKubernetes(bootstrap, stepRunner(options.stateDirectory, options.signal));
   if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
 }
 

@@ -11,8 +11,8 @@ const plan = {
 let commands: string[];
 
 const conflictingRoute = jest.fn();
-replaceExports('host-network/tunnel/tunnel-plan', { conflictingRoute, tunnelLinkOf: () => 'link0' });
-replaceExports('host/host-networks', { hostRoutes: () => [] });
+replaceExports('cluster/network/tunnel/tunnel-plan', { conflictingRoute, tunnelLinkOf: () => 'link0' });
+replaceExports('cluster/host/host-networks', { hostRoutes: () => [] });
 
 const rules = (verb: string): string[] =>
   ['-4', '-6'].map((family) => `ip ${family} rule ${verb} iif link0 priority 1 protocol kernel prohibit`);

@@ -8,7 +8,7 @@ const link = tunnelLinkOf('/state');
 let sandbox: number | undefined;
 let failingCommand: string | undefined;
 
-replaceExports('host/sandbox-process', { sandboxPid: () => sandbox });
+replaceExports('cluster/host/sandbox-process', { sandboxPid: () => sandbox });
 
 const rules = (verb: string): string[] =>
   ['-4', '-6'].map((family) => `ip ${family} rule ${verb} iif LINK priority 1 protocol kernel prohibit`);

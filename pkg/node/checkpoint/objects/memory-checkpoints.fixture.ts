@@ -22,6 +22,10 @@ export class MemoryCheckpoints implements CheckpointStorage {
     if (!this.#checkpoints.delete(name)) throw unknownCheckpointError(name, [...this.#checkpoints.keys()]);
   }
 
+  async listNames(): Promise<readonly string[]> {
+    return [...this.#checkpoints.keys()];
+  }
+
   async listVolumesIds(): Promise<readonly string[]> {
     return [...this.#checkpoints.values()].map(({ volumesId }) => volumesId);
   }

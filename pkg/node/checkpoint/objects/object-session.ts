@@ -97,6 +97,10 @@ export class ObjectSession implements ObjectCalls {
     return checkpoints.save(name, { ...summary, ...captured, ...origin, servedPorts });
   }
 
+  async has(name: string): Promise<boolean> {
+    return (await this.#deps.checkpoints.listNames()).includes(name);
+  }
+
   remove(name: string): Promise<void> {
     return this.#deps.checkpoints.remove(name);
   }

@@ -1,14 +1,10 @@
 import { advice, coxswain } from '../../../../base/advice.ts';
 import { must } from '../../../../base/assert.ts';
-import { SystemClock } from '../../../../base/clock.ts';
 import { AgentClient } from '../../../checkpoint/agent-client.ts';
 import { agentSocket } from '../../../checkpoint/agent-protocol.ts';
-import type { CheckpointAction, ClusterAgents } from '../../../checkpoint/contracts.ts';
-import { rollBack } from '../../../checkpoint/roll-back.ts';
-import { deleteCheckpoint, takeCheckpoint } from '../../../checkpoint/take-checkpoint.ts';
+import type { ClusterAgents } from '../../../checkpoint/contracts.ts';
 import { controlSocket } from '../../../model/config/quick-node.ts';
 import { ClusterError } from '../../../model/contracts/cluster-error.ts';
-import type { Progress } from '../../../model/contracts/progress.ts';
 import { hostnameOfNode } from '../../../model/contracts/topology.ts';
 import type { NamespaceNode } from '../namespace-node.ts';
 import { finishAll } from '../../../host/in-parallel.ts';
@@ -53,7 +49,7 @@ async function openSession(node: NamespaceNode): Promise<AgentClient> {
   );
 }
 
-async function withAgents<T>(
+export async function withAgents<T>(
   { nodes, images }: CheckpointTarget,
   use: (agents: ClusterAgents) => Promise<T>,
 ): Promise<T> {
@@ -67,34 +63,5 @@ async function withAgents<T>(
     });
   } finally {
     for (const client of clients.values()) client.close();
-  }
-}
-
-export async function runCheckpointAction(
-  cluster: CheckpointTarget,
-  action: CheckpointAction,
-  name: string,
-  progress: Progress,
-): Promise<void> {
-  const options = { clock: new SystemClock(), note: (text: string) => progress.note(text) };
-  switch (action) {
-    case 'take':
-    case 'take and keep pods':
-      return progress.loggedPhase('checkpoint taken', (detail) =>
-        withAgents(cluster, (agents) =>
-          takeCheckpoint(agents, name, { ...options, progress: detail, restartPods: action === 'take' }),
-        ),
-      );
-    case 'roll back':
-    case 'roll back and keep new images':
-      return progress.loggedPhase('rolled back', (detail) =>
-        withAgents(cluster, (agents) =>
-          rollBack(agents, name, { ...options, progress: detail, keepsNewImages: action !== 'roll back' }),
-        ),
-      );
-    case 'delete':
-      return progress.loggedPhase('checkpoint deleted', () =>
-        withAgents(cluster, (agents) => deleteCheckpoint(agents, name)),
-      );
   }
 }

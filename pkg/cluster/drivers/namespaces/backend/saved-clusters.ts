@@ -17,7 +17,7 @@ import { reportFullDisk } from '../../../model/state/disk-full.ts';
 import { cloneCache } from './clone-cache.ts';
 import type { NamespacesOptions } from './options.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
-import type { SaveResult } from '../../backend.ts';
+import type { SaveResult } from '../../../service/cluster-service.ts';
 import { removePath, removePathSync } from '../../../host/removal.ts';
 
 /** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */

@@ -1,16 +1,15 @@
 /** Connects the image commands to the containerd of the node that this process runs on. */
-import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { ignoreErrno } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Alias } from '../../cluster/saved-files/image-aliases.ts';
-import type { SavedNodeImages } from '../saved/node-images.ts';
 import { mustRun, runCommand } from '../../cluster/host/run-command.ts';
 import { ImageManager } from '../../cluster/images/image-manager.ts';
 import { NodeRuntime, type RuntimeAddress } from '../../cluster/images/node-images/node-runtime.ts';
-import { dockerArchive, namedRow, ociArchive } from '../../cluster/images/oci/image-archives.ts';
+import { namedRow, ociArchive } from '../../cluster/images/oci/image-archives.ts';
 import {
   digestName,
   digestOfName,
@@ -23,23 +22,22 @@ import { digestAtLoad } from '../../cluster/images/outbound/registry-digest.ts';
 import { BuildCollector } from '../../cluster/images/retention/build-collector.ts';
 import { CheckpointImages } from '../../cluster/images/retention/checkpoint-images.ts';
 import type { ImageUser } from '../../cluster/images/retention/image-users.ts';
-import { allImages, clusterBlobStores, type ImagePlaces } from '../../cluster/images/store/cluster-images.ts';
-import { imagesToSave } from '../../cluster/images/store/images-to-save.ts';
+import { clusterBlobStores, imagesIfPresent, type ImagePlaces } from '../../cluster/images/store/cluster-images.ts';
+import { type SavedImageNames, saveImages } from '../../cluster/images/store/images-to-save.ts';
 import { pathExists } from '../../cluster/model/state/stored-file.ts';
-import type { ImageInventory } from '../../cluster/images/image-inventory.ts';
 import { pathOnDisk } from '../../cluster/model/state/node-disk.ts';
 import { nodeRegistryAccess } from './node-registry.ts';
 
 /** In a container, containerd's root is a volume. Hard links to its blobs must be on that volume too. */
-const directory = '/var/lib/containerd/coxswain';
+export const imagesDirectory = '/var/lib/containerd/coxswain';
 const builtInFile = '/var/lib/coxswain/layout/built-in.json';
 
 const places: ImagePlaces = {
-  layout: `${directory}/layout`,
-  saved: `${directory}/saved/images`,
-  replaced: `${directory}/replaced`,
-  checkpoints: `${directory}/checkpoints`,
-  pushed: `${directory}/pushed`,
+  layout: `${imagesDirectory}/layout`,
+  saved: `${imagesDirectory}/saved/images`,
+  replaced: `${imagesDirectory}/replaced`,
+  checkpoints: `${imagesDirectory}/checkpoints`,
+  pushed: `${imagesDirectory}/pushed`,
   nodes: '/run/coxswain-images/nodes',
 };
 const { layout } = places;
@@ -65,14 +63,11 @@ function withoutImpliedNames(rows: readonly LayoutImage[]): readonly LayoutImage
  * The images of a node that loads them by itself. Its layout is created on first use, because the host keeps the images
  * of nodes in namespaces.
  */
-export class LocalImages implements SavedNodeImages {
+export class LocalImages {
   readonly places = places;
-  readonly checkpoints = new CheckpointImages(places, async (restoration) => {
-    await this.openLayout();
-    await this.#manager.restoreNames(restoration);
-  });
+  readonly checkpoints = new CheckpointImages(places, async (names) => (await this.manager()).restoreNames(names));
   readonly #address: RuntimeAddress;
-  readonly #listUsers: () => Promise<readonly ImageUser[]>;
+  readonly listUsers: () => Promise<readonly ImageUser[]>;
   readonly #manager: ImageManager;
   #builtIn: readonly LayoutImage[] = [];
   #starting: Promise<void> | undefined;
@@ -80,7 +75,7 @@ export class LocalImages implements SavedNodeImages {
 
   constructor(hostname: string, listUsers: () => Promise<readonly ImageUser[]>) {
     this.#address = { hostname, rootDirectory: '', disk: path.join(places.nodes, hostname) };
-    this.#listUsers = listUsers;
+    this.listUsers = listUsers;
     this.#manager = new ImageManager({
       places,
       nodes: [{ ...this.#address, exec: (command, options) => runCommand('env', command, options) }],
@@ -137,10 +132,17 @@ export class LocalImages implements SavedNodeImages {
     return this.#builtIn.map(imageName);
   }
 
-  async load(archive: Readable): Promise<readonly string[]> {
+  async manager(): Promise<ImageManager> {
     await this.openLayout();
-    const loaded = await this.#manager.load([archive], () => undefined);
-    return loaded.map(({ name }) => name);
+    return this.#manager;
+  }
+
+  /** Loads the OCI layout of a saved cluster. */
+  async restore(saved: string): Promise<void> {
+    const rows = withoutImpliedNames(imagesIfPresent(saved));
+    if (rows.length === 0) return;
+    const archive = Readable.from(ociArchive(new OciLayout(saved), rows), { objectMode: false });
+    await (await this.manager()).load([archive], () => undefined);
   }
 
   /** The new names count as built in, so a later save lists them without their content. */
@@ -160,41 +162,20 @@ export class LocalImages implements SavedNodeImages {
     await this.#setBuiltIn([...this.#builtIn, ...rows]);
   }
 
-  async export(file: string): Promise<readonly string[]> {
+  /** Writes all images that are not built in to a new OCI layout. */
+  async save(target: string): Promise<SavedImageNames> {
     await this.openLayout();
-    const users = await this.#listUsers();
-    // The lock keeps a load from removing blobs, and leaves the directory to this call.
+    const users = await this.listUsers();
+    // The lock keeps a load from removing blobs.
     return new OciLayout(layout).withLock(async () => {
       const onNode = await this.#withRuntime((runtime) => listRows(runtime, ['tags', 'digestNames']));
-      const stores = clusterBlobStores(places);
-      const { images, incomplete } = imagesToSave(places, onNode, stores, users);
-      if (images.length === 0) return incomplete;
-      const exported = `${directory}/export`;
-      try {
-        await stores.writeLayout(exported, withoutImpliedNames(images));
-        await writeFile(file, ociArchive(new OciLayout(exported), layoutImages(exported)));
-      } finally {
-        await rm(exported, { recursive: true, force: true });
-      }
-      return incomplete;
+      return saveImages(target, places, onNode, users);
     });
-  }
-
-  async inventory(): Promise<ImageInventory> {
-    await this.openLayout();
-    return { images: await this.#manager.list(), layers: this.#manager.layers() };
-  }
-
-  /** Returns a built-in or loaded image as an archive for `docker load`, in which it has the name `tag`. */
-  async archive(name: string, tag: string): Promise<AsyncIterable<Buffer> | undefined> {
-    await this.openLayout();
-    const row = allImages(places).find((image) => imageName(image) === name);
-    return row && dockerArchive(new OciLayout(layout), [namedRow(tag, row)]);
   }
 
   /** Returns the service that removes replaced builds. */
   collector(deps: ServiceDependencies): Runnable {
     const connect = (): readonly NodeRuntime[] => [new NodeRuntime(this.#address)];
-    return new BuildCollector({ places, connect, listUsers: this.#listUsers }, deps);
+    return new BuildCollector({ places, connect, listUsers: this.listUsers }, deps);
   }
 }
