@@ -3,7 +3,7 @@ import { emulatedVersionVariable } from '../pkg/base/flags/emulated-version-flag
 import { parseOptions, type OptionRow, type Options } from '../pkg/base/options.ts';
 import { componentNames } from '../pkg/cluster/model/config/component-settings.ts';
 import { flagDifferences, recordedFlags } from '../test/support/upstream-flags.ts';
-import { flagTables } from './cli/check-components.ts';
+import { flagTables } from '../pkg/cluster/component-flags/check-components.ts';
 import { optionRows as cloudOptions } from './cloud-controller-manager/options.ts';
 import { optionRows as networkOptions } from './node-network/main.ts';
 

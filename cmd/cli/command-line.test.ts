@@ -1,6 +1,6 @@
 import { addOns } from '../../pkg/kubeadm/cluster/add-ons.ts';
 import { addOnNames } from '../../pkg/cluster/model/settings/setting-types.ts';
-import { checkComponents } from './check-components.ts';
+import { checkComponents } from '../../pkg/cluster/component-flags/check-components.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { withEntryPoint, type CommandName } from './command-names.ts';
 import { commands } from './commands.ts';

@@ -28,7 +28,8 @@ export function frontEndOf(session: Session): FrontEnd {
   return {
     warn: session.warn,
     // Loaded on demand: it imports the option tables of all components.
-    checkComponents: async (spec) => (await import('./check-components.ts')).checkRequestedComponents(spec),
+    checkComponents: async (spec) =>
+      (await import('../../pkg/cluster/component-flags/check-components.ts')).checkRequestedComponents(spec),
   };
 }
 

@@ -48,7 +48,7 @@ replaceExports('cluster/saved/open-cluster', {
 replaceExports('cluster/temporary/reaper', { startReaper: async () => () => undefined });
 replaceExports('cluster/check-components', {
   checkComponentsInChild: async (spec: ClusterSpec) =>
-    (await import('./check-components.ts')).checkRequestedComponents(spec),
+    (await import('../../pkg/cluster/component-flags/check-components.ts')).checkRequestedComponents(spec),
 });
 
 const fromFlag = ({ from }: Request): readonly string[] => (from === undefined ? [] : [`--from=${from}`]);

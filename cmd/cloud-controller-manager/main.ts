@@ -15,7 +15,7 @@ import { InformerSet } from '../../pkg/client/informer-set.ts';
 import { localControllers, type CloudController } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig } from '../kube-controller-manager/config.ts';
 import { healthService, lead } from '../kube-controller-manager/serving.ts';
-import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
+import { checkServingFlags } from '../../pkg/controller/flags/serving-options.ts';
 import { optionRows, componentName } from './options.ts';
 
 function selected(options: Options): readonly CloudController[] {

@@ -1,6 +1,6 @@
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { localControllers } from '../../pkg/addons/cloud/controllers.ts';
-import { servingRows } from '../kube-controller-manager/serving-options.ts';
+import { servingRows } from '../../pkg/controller/flags/serving-options.ts';
 
 /** Also the name of the Lease. */
 export const componentName = 'cloud-controller-manager';

@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import { emulatedVersionFlags } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { main as runApiServer } from '../kube-apiserver/main.ts';
-import { optionRows } from '../kube-apiserver/options.ts';
+import { optionRows } from '../../pkg/apiserver/flags/options.ts';
 import { main as runControllers } from '../kube-controller-manager/main.ts';
 import { checkFlags } from './check-flags.ts';
 

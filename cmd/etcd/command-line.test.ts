@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { gatherFlags } from './command-line.ts';
-import { etcdOptions } from './options.ts';
+import { etcdOptions } from '../../pkg/etcd/flags/options.ts';
 
 const file = `${temporaryDirectory('etcd-')}/config.yaml`;
 

@@ -8,7 +8,7 @@ import { memberConfig, unprotectedPortWarnings, type MemberConfig } from '../../
 import { EtcdMember, etcdVersion } from '../../pkg/etcd/member.ts';
 import { TokenError } from '../../pkg/etcd/token/token-error.ts';
 import { gatherFlags } from './command-line.ts';
-import { etcdOptions } from './options.ts';
+import { etcdOptions } from '../../pkg/etcd/flags/options.ts';
 
 const versionText = `etcd Version: ${etcdVersion}\nGit SHA: Not provided (this is Coxswain)\nGo Version: none (Node.js ${process.version})\nGo OS/Arch: ${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}\n`;
 

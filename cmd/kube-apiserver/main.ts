@@ -4,7 +4,7 @@ import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { adoptWhenAvailable, versionRecorder } from '../../pkg/apiserver/downgrade/stored-version.ts';
 import { installedGitVersion } from '../../pkg/base/installed-version.ts';
-import { featureSettings } from './feature-options.ts';
+import { featureSettings } from '../../pkg/apiserver/flags/feature-options.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { collectWhenIdle } from '../../pkg/base/memory/heap.ts';
@@ -26,10 +26,10 @@ import { raftEndpoint } from '../../pkg/apiserver/routes/raft-endpoint.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { loadDashboardFiles } from '../../pkg/tools/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
-import { optionRows } from './options.ts';
-import { present, proxyClient, securityWarnings } from './security-config.ts';
+import { optionRows } from '../../pkg/apiserver/flags/options.ts';
+import { present, proxyClient, securityWarnings } from '../../pkg/apiserver/flags/security-config.ts';
 import { servingCertificate } from './serving-certificate.ts';
-import { sharedConfig } from './shared-config.ts';
+import { sharedConfig } from '../../pkg/apiserver/flags/shared-config.ts';
 
 const readText = async (path: string): Promise<string> => decodeText(await readFile(path));
 const listFiles = async (directory: string): Promise<readonly string[]> =>

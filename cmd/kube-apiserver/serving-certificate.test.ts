@@ -3,7 +3,7 @@ import { readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { optionRows } from './options.ts';
+import { optionRows } from '../../pkg/apiserver/flags/options.ts';
 import { servingCertificate } from './serving-certificate.ts';
 
 const directory = temporaryDirectory('serving-');

@@ -8,8 +8,8 @@ import type { ControllerFactory } from '../../pkg/controller/contracts.ts';
 import { controllers, type ControllerOptions } from '../../pkg/controller/registry.ts';
 import { withRig } from '../../pkg/controller/testing/rig.ts';
 import { controllerOptions } from './config.ts';
-import { optionRows } from './options.ts';
-import { tuningRows } from './tuning-options.ts';
+import { optionRows } from '../../pkg/controller/flags/options.ts';
+import { tuningRows } from '../../pkg/controller/flags/tuning-options.ts';
 
 const optionsOf = (...flags: readonly string[]): ControllerOptions =>
   controllerOptions(parseOptions({ name: 'test', version: '1', description: '', rows: optionRows }, flags), {

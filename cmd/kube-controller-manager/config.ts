@@ -1,4 +1,4 @@
-import { featureSettings } from '../kube-apiserver/feature-options.ts';
+import { featureSettings } from '../../pkg/apiserver/flags/feature-options.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { KeyPair } from '../../pkg/base/pki/certificates.ts';
 import { inClusterConfig, loadKubeconfig, withServer, type ClientConfig } from '../../pkg/client/kubeconfig.ts';
@@ -6,7 +6,7 @@ import { defaultOptions } from '../../pkg/controller/default-options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';
 import { read } from './read-file.ts';
 import { readRecyclerTemplate } from './recycler-template.ts';
-import { tuningOfFlags } from './tuning-options.ts';
+import { tuningOfFlags } from '../../pkg/controller/flags/tuning-options.ts';
 
 export function clientConfig(options: Options, environment: NodeJS.ProcessEnv): ClientConfig {
   const file = options.optional('kubeconfig');

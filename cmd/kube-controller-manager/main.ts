@@ -4,7 +4,7 @@ import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
-import { featureSettings } from '../kube-apiserver/feature-options.ts';
+import { featureSettings } from '../../pkg/apiserver/flags/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { runMain } from '../../pkg/base/main.ts';
@@ -22,10 +22,10 @@ import type { ControllerEntry } from '../../pkg/controller/registry.ts';
 import { ServiceAccountClients } from '../../pkg/controller/service-account-clients.ts';
 import { ControllerSuspension, suspensionSignal, suspensionSocket } from '../../pkg/controller/suspension.ts';
 import { clientConfig, controllerOptions } from './config.ts';
-import { optionRows } from './options.ts';
-import { selectedControllers } from './selected-controllers.ts';
+import { optionRows } from '../../pkg/controller/flags/options.ts';
+import { selectedControllers } from '../../pkg/controller/flags/selected-controllers.ts';
 import { healthService, lead } from './serving.ts';
-import { checkServingFlags } from './serving-options.ts';
+import { checkServingFlags } from '../../pkg/controller/flags/serving-options.ts';
 
 const table = {
   name: 'kube-controller-manager',

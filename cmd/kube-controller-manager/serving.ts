@@ -5,9 +5,9 @@ import type { Options } from '../../pkg/base/options.ts';
 import { createSelfSigned } from '../../pkg/base/pki/certificates.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { runLeaderElection } from '../../pkg/client/leader-election.ts';
-import { delegatedAccess } from './access.ts';
+import { delegatedAccess } from '../../pkg/controller/flags/access.ts';
 import { read } from './read-file.ts';
-import { servingLimits } from './serving-options.ts';
+import { servingLimits } from '../../pkg/controller/flags/serving-options.ts';
 
 /** Runs the controllers while this process holds the Lease named by the --leader-elect-resource-* flags. */
 export function lead(

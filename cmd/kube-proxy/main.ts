@@ -30,7 +30,7 @@ import { Proxy } from '../../pkg/proxy/proxy.ts';
 import { proxyFeatures } from '../../pkg/proxy/proxy-features.ts';
 import { serviceKeyOf } from '../../pkg/proxy/service-ports.ts';
 import { parseConfiguration, proxySettings } from '../../pkg/proxy/settings.ts';
-import { optionRows, withFlags } from './options.ts';
+import { optionRows, withFlags } from '../../pkg/proxy/flags/options.ts';
 import { removeAllRules, ruleWriters } from '../../pkg/proxy/rule-writers.ts';
 
 function readSettings(options: Options): ReturnType<typeof proxySettings> {

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
-import { featureSettings } from '../kube-apiserver/feature-options.ts';
+import { featureSettings } from '../../pkg/apiserver/flags/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { installedGitVersion } from '../../pkg/base/installed-version.ts';
@@ -22,9 +22,9 @@ import { podResourceMetrics } from '../../pkg/scheduler/pod-resources.ts';
 import { buildScheduler } from '../../pkg/scheduler/scheduler-parts.ts';
 import type { Scheduler } from '../../pkg/scheduler/scheduler.ts';
 import { healthService } from '../kube-controller-manager/serving.ts';
-import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
+import { checkServingFlags } from '../../pkg/controller/flags/serving-options.ts';
 import { readSchedulerConfig, type SchedulerConfig } from '../../pkg/scheduler/config/config-file.ts';
-import { optionRows } from './options.ts';
+import { optionRows } from '../../pkg/scheduler/flags/options.ts';
 
 /** Serves /debug/why?pod=NAMESPACE/NAME: the results of all filters and scores in the pod's last scheduling cycle. */
 function answerWhy(scheduler: Scheduler, request: IncomingMessage, response: ServerResponse): boolean {

@@ -73,9 +73,9 @@ import { LogindWatch } from '../../pkg/kubelet/shutdown/logind-watch.ts';
 import { SignalWatch } from '../../pkg/kubelet/shutdown/signal-watch.ts';
 import { SystemMounter } from '../../pkg/kubelet/volumes/mounts.ts';
 import type { KubeletDeps } from '../../pkg/kubelet/work/kubelet-deps.ts';
-import { nodeLabels } from './flag-values.ts';
-import { kubeletOptions } from './options.ts';
-import { settingsWithFlags } from './settings.ts';
+import { nodeLabels } from '../../pkg/kubelet/flags/flag-values.ts';
+import { kubeletOptions } from '../../pkg/kubelet/flags/options.ts';
+import { settingsWithFlags } from '../../pkg/kubelet/flags/settings.ts';
 
 /** The upstream location, regardless of where the logs themselves are stored. */
 const logLinksDir = '/var/log/containers';

@@ -18,7 +18,7 @@ import { MetricsServer } from '../../pkg/addons/metrics-server/metrics-server.ts
 import { apiRegistration } from '../../pkg/addons/metrics-server/registration.ts';
 import { Scraper } from '../../pkg/addons/metrics-server/scraper.ts';
 import { UsageStore } from '../../pkg/addons/metrics-server/usage-store.ts';
-import { accessRows, delegatedAccess } from '../kube-controller-manager/access.ts';
+import { accessRows, delegatedAccess } from '../../pkg/controller/flags/access.ts';
 
 const addressTypes = 'Hostname,InternalDNS,InternalIP,ExternalDNS,ExternalIP';
 export const optionRows: readonly OptionRow[] = [

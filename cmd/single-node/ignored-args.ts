@@ -8,13 +8,13 @@ import {
   type ComponentArg,
   type ComponentName,
 } from '../../pkg/cluster/model/config/component-settings.ts';
-import { optionsOfArgs } from '../cli/component-options.ts';
-import { etcdOptions } from '../etcd/options.ts';
-import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';
-import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
-import { optionRows as proxyRows } from '../kube-proxy/options.ts';
-import { optionRows as schedulerRows } from '../kube-scheduler/options.ts';
-import { kubeletOptions } from '../kubelet/options.ts';
+import { optionsOfArgs } from '../../pkg/cluster/component-flags/component-options.ts';
+import { etcdOptions } from '../../pkg/etcd/flags/options.ts';
+import { optionRows as apiserverRows } from '../../pkg/apiserver/flags/options.ts';
+import { optionRows as managerRows } from '../../pkg/controller/flags/options.ts';
+import { optionRows as proxyRows } from '../../pkg/proxy/flags/options.ts';
+import { optionRows as schedulerRows } from '../../pkg/scheduler/flags/options.ts';
+import { kubeletOptions } from '../../pkg/kubelet/flags/options.ts';
 
 const rowsByComponent: Readonly<Record<ComponentName, readonly OptionRow[]>> = {
   etcd: etcdOptions,

@@ -58,7 +58,10 @@ export async function main(argv: readonly string[]): Promise<void> {
       settings:
         extraArgs.length === 0
           ? {}
-          : (await import('./component-args.ts')).controlPlaneSettings(extraArgs, kubernetesVersion),
+          : (await import('../../pkg/cluster/component-flags/quick-args.ts')).controlPlaneSettings(
+              extraArgs,
+              kubernetesVersion,
+            ),
     };
     return runFirstNode(first, mains, logger, signal);
   });

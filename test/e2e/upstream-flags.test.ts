@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { componentNames } from '../../pkg/cluster/model/config/component-settings.ts';
 import { flagDifferences, flagsInHelp } from '../support/upstream-flags.ts';
-import { flagTables } from '../../cmd/cli/check-components.ts';
+import { flagTables } from '../../pkg/cluster/component-flags/check-components.ts';
 
 describe.each(componentNames.filter((name) => name !== 'etcd'))('%s', (name) => {
   const variable = `${name.toUpperCase().replaceAll('-', '_')}_BIN`;

@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { memberConfig, unprotectedPortWarnings, type MemberConfig } from '../../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../../pkg/etcd/url-address.ts';
 import { gatherFlags } from '../../../cmd/etcd/command-line.ts';
-import { etcdOptions } from '../../../cmd/etcd/options.ts';
+import { etcdOptions } from '../../../pkg/etcd/flags/options.ts';
 import { tools34, tools35 } from '../etcd/test-tools.ts';
 
 function configOf(

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { checkRequestedComponents } from '../../../cmd/cli/check-components.ts';
+import { checkRequestedComponents } from '../../../pkg/cluster/component-flags/check-components.ts';
 import { checkFlags } from '../../../cmd/envtest-assets/check-flags.ts';
 import { nodeVersion } from '../../../cmd/single-node/node-version.ts';
 import { singleNodeOptions } from '../../../cmd/single-node/options.ts';

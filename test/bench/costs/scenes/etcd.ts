@@ -15,7 +15,7 @@ async function openMember(): Promise<{ readonly client: EtcdClient; readonly clo
   const { memberConfig } = await import('../../../../pkg/etcd/config.ts');
   const { EtcdMember } = await import('../../../../pkg/etcd/member.ts');
   const { EtcdClient: Client } = await import('../../../../pkg/etcd/client/etcd-client.ts');
-  const { etcdOptions } = await import('../../../../cmd/etcd/options.ts');
+  const { etcdOptions } = await import('../../../../pkg/etcd/flags/options.ts');
   const directory = mkdtempSync(path.join(tmpdir(), 'cost-'));
   const [clients = 0, peers = 0] = await freePorts(2);
   const [clientUrl, peerUrl] = [`http://127.0.0.1:${clients}`, `http://127.0.0.1:${peers}`];
