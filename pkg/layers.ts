@@ -6,7 +6,7 @@
  * 1. Protocols, algorithms and API rules
  * 2. Clients and storage
  * 3. Kubernetes components and add-ons
- * 4. The simulator, the embedded control plane and the playground
+ * 4. The control plane's flags, the simulator, the embedded control plane and the playground
  * 5. The parts of a cluster with containers: its model, its host, its images and its links to the host
  * 6. The cluster manager, the programs of a node, and the tools
  * 7. The libraries that start clusters with containers
@@ -36,9 +36,9 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
     request downgrade subresources steps verbs aggregation streams flow-control routes bootstrap custom services reviews
     certificates admission delegated authorization authentication tokens webhook endpoints objects responses resources
     audit outgoing contracts files storage`),
-  // From the pod workers down to the host's interfaces.
+  // From the flags and the pod workers down to the host's interfaces.
   'pkg/kubelet': words(`
-    work server eviction settings runtime checkpoint node volumes certificates images placement observed devices cgroups cluster
+    flags work server eviction settings runtime checkpoint node volumes certificates images placement observed devices cgroups cluster
     logs pinning probes shutdown sources pod plugins contracts host`),
   // From the commands down to the configuration.
   'pkg/kubeadm': words(`
@@ -115,6 +115,10 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/kubectl/host': { layer: 3 },
   'pkg/kubeadm': { layer: 3 },
 
+  // Flags that several components share are declared once, so these may import each other.
+  'pkg/apiserver/flags': { layer: 4 },
+  'pkg/controller/flags': { layer: 4 },
+  'pkg/scheduler/flags': { layer: 4 },
   'pkg/libraries/simulator': { layer: 4 },
   'pkg/libraries/saved-state': { layer: 4 },
   'pkg/libraries/embedded': { layer: 4 },
@@ -129,6 +133,7 @@ const declaredRules: Readonly<Record<string, PackageRule>> = {
   'pkg/cluster/readiness': { layer: 5 },
   'pkg/cluster/checkpoint': { layer: 5 },
   'pkg/cluster/service': { layer: 5 },
+  'pkg/cluster/component-flags': { layer: 5 },
   'pkg/cluster/saved-files/container': { layer: 5 },
 
   'pkg/cluster': { layer: 6 },
@@ -158,11 +163,99 @@ function withSubpackages(rules: Readonly<Record<string, PackageRule>>): Readonly
 
 export const packageRules = withSubpackages(declaredRules);
 
+/** All files of these packages are public. */
+export const sharedLibraries = words(`
+  pkg/api pkg/base pkg/cel pkg/client pkg/generated pkg/transport pkg/tools/recording pkg/cluster/host pkg/cluster/model
+  pkg/cluster/readiness pkg/cluster/saved-files pkg/cluster/service`);
+
+/**
+ * The files and directories of every other package that may be imported from outside it. A package that is missing
+ * here has none. Commands and tests are exempt, because they wire the parts of a package.
+ */
+export const interfaces: Readonly<Record<string, readonly string[]>> = {
+  'pkg/addons/cloud': words('controllers local/local-provider'),
+  'pkg/addons/dns': words('cluster/cluster-names cluster/cluster-view cluster/cluster-zone message'),
+  'pkg/addons/ingress': words('activator cluster/startup-delay gateway/set-up gateway/stand-in'),
+  'pkg/addons/metrics-server': words('metrics-api resource-samples usage-store'),
+  'pkg/apiserver': words(`
+    admission/admission audit/policy authentication/authentication-file authentication/expressions
+    authorization/abac authorization/authorization-file authorization/match-condition bootstrap/initial-state config
+    contracts custom/served-versions delegated/delegated-access delegated/path-matcher downgrade/stored-version
+    flags https-server local-config objects/write-steps outgoing/function-outgoing outgoing/node-outgoing
+    request/reject-path resources/conversion resources/served-resource responses/exchange routes/routes server
+    storage/data-version storage/encryption/encryption storage/encryption/encryption-config
+    storage/encryption/transformer storage/keys storage/memory-storage storage/storage storage/value-codec
+    streams/upgrade`),
+  'pkg/cluster': words(`
+    cluster clusters create drivers/backend drivers/docker/container-exec drivers/docker/container-files
+    drivers/docker/engine drivers/docker/image-names drivers/docker/node-container drivers/docker/node-files
+    drivers/docker/node-image drivers/docker/pull-image drivers/drivers home-directories host-ports
+    operations/export-logs operations/log-sources operations/mount-owners operations/print-status
+    operations/published-ports operations/route-urls operations/service-url operations/tool-environment
+    temporary/temporary-cluster temporary/temporary-name`),
+  'pkg/cluster/builder': words(`
+    build-cache build-image build-request build-target context-copy context-files docker-endpoint
+    dockerfile/dockerfile-images library-options prune-cache registry-logins`),
+  'pkg/cluster/checkpoint': words('agent-client agent-protocol contracts roll-back stored take-checkpoint'),
+  'pkg/cluster/component-flags': words('check-components quick-args'),
+  'pkg/cluster/images': words(`
+    changes containerd/client containerd/link-blobs ctr-tables image-manager list-images load-images node-images oci
+    outbound registry retention shared-layers sources/image-source store`),
+  'pkg/cluster/network': words('forwarding tunnel/tunnel uplink'),
+  'pkg/cluster/rootfs': words(`
+    build-images build-references build-rootfs bundle-files fingerprint image-build node-package package-list
+    shared-cache unpack-packages`),
+  'pkg/controller': words(`
+    bootstrap/bootstrap-tokens controller-manager cronjob/missed-times cronjob/schedule csr/csr-state
+    default-options deployment/deployment-status endpointslice/service-pods flags job/plan
+    job/ttl-after-finished-controller registry suspension`),
+  'pkg/cri': words('client'),
+  'pkg/etcd': words(`
+    client/errors client/etcd-client client/member-calls client/requests client/responses flags lease/lessor
+    mvcc/store mvcc/types optional-services server/bootstrap server/proposals server/state-machine
+    snapshot/database-format snapshot/membership snapshot/snapshot-directory status/raft-state wal/file-system
+    wal/node-file-system wal/wal-reader wal/wal-replay`),
+  'pkg/kubeadm': words(`
+    cluster config/constants config/defaults config/read-documents connections/api connections/send-request
+    control-plane/etcd-plan kubelet/kubelet-files node/files plan/control-plane-node plan/image-builds
+    upgrade/migrations/all-in-one-manifests upgrade/migrations/lenient-values
+    upgrade/migrations/metrics-server-names`),
+  'pkg/kubectl': words(`
+    commands complete connection-flags failure find-command flags/flag-sets flags/flags kubeconfig/kubeconfig
+    output/align-columns run terminal`),
+  'pkg/kubelet': words(`
+    certificates/certificate-sources cgroups/process-groups cluster/cluster-objects cluster/status-writer contracts
+    flags host/host-info images/image-puller logs/log-reader observed/runtime-cache pod/actions
+    pod/allocated-resources pod/conditions pod/container-history pod/container-kill pod/container-status
+    pod/crash-backoff pod/dns pod/downward pod/expand pod/missing-log pod/resources pod/runtime-state pod/security
+    pod/source-annotations pod/status pod/stop-order pod/termination probes/http-probe probes/prober
+    probes/run-probe runtime/assert-no-backoff runtime/container-killer runtime/container-variables runtime/hooks
+    runtime/start-error shutdown/grace-periods sources/static-pods volumes/payload volumes/ready-markers`),
+  'pkg/libraries/embedded': words(`
+    admin-certificate admin-kubeconfig control-plane core core-types fake-nodes/fake-exec fake-nodes/fake-kubelet
+    fake-nodes/fake-provisioner faults/fault-types identity server/loopback-outgoing`),
+  'pkg/libraries/saved-state': words('etcd-state packed-objects read-state saved-state state-of-objects'),
+  'pkg/libraries/simulator': words(`
+    allocatable command-error commands/awk/awk commands/input commands/options commands/tar files http
+    images/image-commands in-process-socket limits network node-status process run-session shell/builtins
+    shell/interactive-shell shell/pipe shell/shell shell/shell-state simulated-cluster simulated-nodes`),
+  'pkg/node/systemd': words('command node-root systemctl/systemctl units'),
+  'pkg/proxy': words('flags iptables/chains iptables/render rules-version service-model settings'),
+  'pkg/scheduler': words('config/config-file flags scheduler-parts'),
+  'pkg/tools/diagnosis': words('causes/explain-failure client model placement/amounts placement/filters problems'),
+  'pkg/tools/history': words(`
+    author change cluster-state history recording secret-values steps value-mask watched-resources`),
+  'pkg/tools/playground': words(`
+    browser/rpc/protocol browser/shims/buffer terminal/host terminal/jq/jq terminal/local-ports terminal/session
+    terminal/workstation`),
+};
+
 /** The one file per component that registers its optional packages. */
 export const wiring: readonly string[] = [
   'pkg/api/kinds/behaviors.ts',
   'pkg/cel/library/kubernetes.ts',
   'pkg/cluster/modes/finish-setup.ts',
+  'pkg/controller/flags/ingress-activator.ts',
   'pkg/controller/registry.ts',
   'pkg/etcd/optional-services.ts',
   'pkg/kubelet/kubelet-modules.ts',

@@ -25,12 +25,7 @@ import type { Session } from './session.ts';
 import { pathFlag, specOfFlags } from './spec-of-flags.ts';
 
 export function frontEndOf(session: Session): FrontEnd {
-  return {
-    warn: session.warn,
-    // Loaded on demand: it imports the option tables of all components.
-    checkComponents: async (spec) =>
-      (await import('../../pkg/cluster/component-flags/check-components.ts')).checkRequestedComponents(spec),
-  };
+  return { warn: session.warn };
 }
 
 /** Merges the flags into the config file. `chooseCluster` gets the name in that file. */

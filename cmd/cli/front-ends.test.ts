@@ -46,10 +46,6 @@ replaceExports('cluster/saved/open-cluster', {
   readManifest: async (file: string) => JSON.parse(host.files.read(file)) as unknown,
 });
 replaceExports('cluster/temporary/reaper', { startReaper: async () => () => undefined });
-replaceExports('cluster/check-components', {
-  checkComponentsInChild: async (spec: ClusterSpec) =>
-    (await import('../../pkg/cluster/component-flags/check-components.ts')).checkRequestedComponents(spec),
-});
 
 const fromFlag = ({ from }: Request): readonly string[] => (from === undefined ? [] : [`--from=${from}`]);
 

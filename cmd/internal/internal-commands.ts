@@ -8,8 +8,6 @@ const serve = async (options: Options): Promise<void> => (await import('./servic
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   'browser-link': async () => (await import('./browser-link.ts')).serveBrowserLink(),
   'build-images': async (options) => (await import('./build-images.ts')).buildAllImages(options.optional('state-dir')),
-  'check-components': async () =>
-    (await import('../../pkg/cluster/component-flags/check-components.ts')).checkComponentsOfInput(),
   'checkpoint-agent': async ({ args: [, nodeName = '', criSocket] }) =>
     (await import('../../pkg/node/checkpoint/agent/run-agent.ts')).runCheckpointAgent(nodeName, criSocket),
   forward: serve,

@@ -34,7 +34,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     const { extraArgs, kubernetesVersion } = node;
     const isContainer = options.bool('in-container');
     if (isContainer && extraArgs.length > 0) {
-      const { ignoredArgs } = await import('./ignored-args.ts');
+      const { ignoredArgs } = await import('../../pkg/cluster/component-flags/check-components.ts');
       for (const warning of ignoredArgs(extraArgs, kubernetesVersion)) warn(warning);
     }
     if (isContainer) await prepareContainer(nodeAddress(), node.ranges);

@@ -18,6 +18,7 @@ export async function buildLibrary() {
   await Promise.all([
     build({
       ...options,
+      ...minified,
       inject: realTimers,
       entryPoints: {
         index: 'pkg/libraries/start-cluster/library.ts',

@@ -10,7 +10,6 @@ import type { ClusterOwner } from './model/state/formats.ts';
 import { cacheOf } from './model/state/layout.ts';
 import { withMountedDirectories } from './host/host-paths.ts';
 import { removeEmpty } from './host/removal.ts';
-import { checkComponentsInChild } from './check-components.ts';
 import { LocalCluster, type RunningCluster, type StartOptions } from './cluster.ts';
 import { withContextUpdate, type Clusters } from './clusters.ts';
 import { addContext } from './contexts/cluster-context.ts';
@@ -45,8 +44,6 @@ export interface FrontEnd {
   readonly warn?: (warning: Advice) => void;
   /** Called once the name is known to be free. Later errors are about the new cluster. */
   readonly onBegin?: () => void;
-  /** Saves a child process, for a program that has the option tables of the components. Returns warnings. */
-  readonly checkComponents?: (spec: ClusterSpec) => Promise<readonly string[]>;
   /** Replaces the checks of the host in tests. */
   readonly checkDriver?: DriverCheck;
 }
@@ -81,12 +78,13 @@ function contextFiles({ clusters, request, location }: Creation): readonly strin
 
 /** Rejects what is wrong on any host and with any driver, before anything slow has begun. */
 async function checkRequest(creation: Creation): Promise<void> {
-  const { clusters, request, warn } = creation;
+  const { request, warn } = creation;
   const { spec, from } = request;
   checkSpec(spec);
   if ((spec.featureGates ?? spec.extraArgs ?? spec.kubeadmPatches) !== undefined) {
-    const checking = creation.checkComponents?.(spec) ?? checkComponentsInChild(spec, clusters.host.bundle);
-    for (const warning of await checking) warn(warning);
+    // Loaded on demand: it imports the flags of all components.
+    const { checkRequestedComponents } = await import('./component-flags/check-components.ts');
+    for (const warning of checkRequestedComponents(spec)) warn(warning);
   }
   requireFree(creation);
   if (from !== undefined) await readManifest(from);

@@ -5,7 +5,7 @@ import { advice, coxswain } from '../../base/advice.ts';
 import type { KubeletCalls } from '../../kubelet/contracts/rollback-calls.ts';
 import { ClusterError } from '../model/contracts/cluster-error.ts';
 import type { NodeCalls, ObjectCalls } from './contracts.ts';
-import type { CallRequest, CallResponse } from './agent-protocol.ts';
+import type { AgentCall, AgentReply } from './agent-protocol.ts';
 
 /** One session with the agent of a node, or of that agent with its kubelet. */
 export class AgentClient {
@@ -40,21 +40,21 @@ export class AgentClient {
   }
 
   /** Returns an object whose methods run in the agent. */
-  #remote<Calls extends object>(target: CallRequest['target']): Calls {
+  #remote<Calls extends object>(target: AgentCall['target']): Calls {
     const remoteMethod = (method: string): unknown => {
       return (...args: readonly unknown[]) => this.#call({ target, method, args });
     };
     return new Proxy({} as Calls, { get: (_, method: string) => remoteMethod(method) });
   }
 
-  async #call(request: CallRequest): Promise<unknown> {
+  async #call(request: AgentCall): Promise<unknown> {
     this.#socket.write(`${JSON.stringify(request)}\n`);
     const response = await this.#responses.next().catch(() => undefined);
     if (response === undefined || response.done === true) {
       const fix = advice`run ${coxswain('start')} if the node has stopped, and repeat the command`;
       throw new ClusterError('not-up', `the connection to ${this.#nodeName} has closed`, fix);
     }
-    const { value, error } = JSON.parse(response.value) as CallResponse;
+    const { value, error } = JSON.parse(response.value) as AgentReply;
     if (error !== undefined) throw new ClusterError(error.code, error.message, error.fix);
     return value;
   }

@@ -5,11 +5,11 @@ import type { ClusterErrorCode } from '../model/contracts/cluster-error.ts';
 
 export const agentSocket = '/run/coxswain-checkpoints/agent.sock';
 
-export interface CallRequest extends MethodCall {
+export interface AgentCall extends MethodCall {
   readonly target: 'node' | 'objects' | 'kubelet';
 }
 
-export interface CallResponse {
+export interface AgentReply {
   readonly value?: unknown;
   readonly error?: { readonly code: ClusterErrorCode; readonly message: string; readonly fix: Advice };
 }

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { requireSupportedGateFlags, requireSupportedGates } from '../../api/features/supported-gates.ts';
 import { checkPluginNames } from '../../apiserver/admission/admission.ts';
 import { checkFlags } from '../../base/flags/check-flags.ts';
@@ -8,7 +7,7 @@ import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kub
 import { OptionError, type OptionRow, type Options } from '../../base/options.ts';
 import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 import { withSource } from '../model/settings/spec-values.ts';
-import { componentNames, type ComponentName } from '../model/config/component-settings.ts';
+import { type ComponentArg, componentNames, type ComponentName } from '../model/config/component-settings.ts';
 import { sharedDiskSettings } from '../model/config/shared-disk.ts';
 import { UnknownController } from '../../controller/registry.ts';
 import { proxySettings } from '../../proxy/settings.ts';
@@ -31,7 +30,6 @@ import { checkQuickArgs } from './quick-args.ts';
 import { impliedApiserverArgs, optionsOfArgs } from './component-options.ts';
 import { checkFlagFileContents } from './check-flag-files.ts';
 import { checkKubeadmPatches, patchedFields } from './check-patches.ts';
-import type { ComponentCheckResult } from '../../pkg/cluster/check-components.ts';
 import { rejectRemovedSettings } from '../../api/features/removed-settings.ts';
 
 interface FlagTable {
@@ -110,6 +108,11 @@ export const flagTables: Readonly<Record<ComponentName, FlagTable>> = {
   'kube-proxy': { rows: proxyOptions, check: checkProxy },
 };
 
+function flagWarnings(component: ComponentName, options: Options, version: KubernetesVersion): readonly string[] {
+  const ofFlags = checkFlags(options);
+  return component === 'etcd' ? ofFlags : [...ofFlags, ...readFeatures(options.map('feature-gates'), version).warnings];
+}
+
 /** Checks the command line of a component on each node that has its own flags, and on the others. */
 function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string[] {
   const { rows, check } = flagTables[component];
@@ -122,11 +125,7 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
   return [...nodes].flatMap((name) => {
     const own = [...implied, ...args.filter(({ node }) => node === undefined || node === name)];
     const options = optionsOfArgs(rows, component === 'etcd' ? own : [version, ...own]);
-    return [
-      ...checkFlags(options),
-      ...(component === 'etcd' ? [] : readFeatures(options.map('feature-gates'), versionOf(spec)).warnings),
-      ...(check?.(options, spec) ?? []),
-    ];
+    return [...flagWarnings(component, options, versionOf(spec)), ...(check?.(options, spec) ?? [])];
   });
 }
 
@@ -170,14 +169,15 @@ export function checkRequestedComponents(spec: ClusterSpec): readonly string[] {
   return warnings;
 }
 
-/** Checks a spec on the standard input for `startCluster()`, which does not contain the components' option tables. */
-export function checkComponentsOfInput(): void {
-  let result: ComponentCheckResult;
-  try {
-    result = { warnings: checkRequestedComponents(JSON.parse(readFileSync(0, 'utf8')) as ClusterSpec) };
-  } catch (err) {
-    if (!(err instanceof OptionError)) throw err;
-    result = { error: err.message };
-  }
-  process.stdout.write(JSON.stringify(result));
+/**
+ * Returns a warning for each flag without an effect, and throws for an unsupported gate. No command has checked those
+ * of a container.
+ */
+export function ignoredArgs(args: readonly ComponentArg[], version: KubernetesVersion): readonly string[] {
+  checkGateSupport({ extraArgs: args }, version);
+  return componentNames.flatMap((component) => {
+    const ownArgs = args.filter((arg) => arg.component === component);
+    const warnings = flagWarnings(component, optionsOfArgs(flagTables[component].rows, ownArgs), version);
+    return warnings.map((warning) => `${component}: ${warning}`);
+  });
 }

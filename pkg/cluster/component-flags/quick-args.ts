@@ -4,7 +4,7 @@ import type { ApiServerConfig } from '../../apiserver/config.ts';
 import { checkFlags } from '../../base/flags/check-flags.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../base/options.ts';
-import type { FirstNodeOptions } from '../../node/quick/run-node.ts';
+import type { ControlPlaneSettings } from '../../libraries/embedded/core.ts';
 import type { ComponentArg, ComponentName } from '../model/config/component-settings.ts';
 import { impliedApiserverArgs, optionsOfArgs } from './component-options.ts';
 import { etcdOptions } from '../../etcd/flags/options.ts';
@@ -15,6 +15,11 @@ import { tuningOfFlags, tuningRows } from '../../controller/flags/tuning-options
 import { optionRows as managerRows } from '../../controller/flags/options.ts';
 import { readSchedulerConfig } from '../../scheduler/config/config-file.ts';
 import { optionRows as schedulerRows } from '../../scheduler/flags/options.ts';
+
+export interface QuickControlPlaneSettings extends ControlPlaneSettings {
+  readonly controllers?: readonly string[];
+  readonly features?: Features;
+}
 
 const unschedulableFlag = 'pod-max-in-unschedulable-pods-duration';
 const featuresOf = (options: Options): Features => featureSettings(options).features;
@@ -94,7 +99,7 @@ export function checkQuickArgs(args: readonly ComponentArg[]): void {
 export function controlPlaneSettings(
   args: readonly ComponentArg[],
   version: KubernetesVersion,
-): FirstNodeOptions['settings'] {
+): QuickControlPlaneSettings {
   checkQuickArgs(args);
   const of = (component: ComponentName): readonly ComponentArg[] => [
     ...args.filter((arg) => arg.component === component),

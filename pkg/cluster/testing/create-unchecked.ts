@@ -9,9 +9,5 @@ export function createUnchecked(
   spec: ClusterSpec,
   request: Partial<CreateRequest> = {},
 ): Promise<CreatedCluster> {
-  return createCluster(
-    clusters,
-    { ...request, cluster, spec },
-    { checkDriver: async () => [], checkComponents: async () => [] },
-  );
+  return createCluster(clusters, { ...request, cluster, spec }, { checkDriver: async () => [] });
 }

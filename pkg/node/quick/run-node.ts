@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import type { Features } from '../../api/features/features.ts';
+import type { QuickControlPlaneSettings } from '../../cluster/component-flags/quick-args.ts';
 import { versionOfSnapshot } from '../../apiserver/storage/data-version.ts';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
@@ -28,7 +28,7 @@ import { nthAddress } from '../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../kubeadm/config/constants.ts';
 import { listUsersWith } from '../../cluster/network/uplink/image-host.ts';
-import { containerNodeNetwork, containerPortForwarder } from '../container/container-balancers.ts';
+import { containerPortForwarder } from '../container/container-balancers.ts';
 import { createMetricsServer, ensureCurrentAddOns, ingressInstaller } from './add-ons.ts';
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ReadyNode } from './control-server.ts';
@@ -47,14 +47,13 @@ import {
   type RestoreTarget,
 } from '../saved/open-node.ts';
 import { requireServiceRanges } from '../saved/relocate-objects.ts';
-import { saveNode } from '../saved/save-node.ts';
+import { type SavedParts, saveNode } from '../saved/save-node.ts';
 import { NodeCheckpoints } from './node-checkpoints.ts';
 import { waitUntilUsable } from './wait-until-usable.ts';
 import type { ControlPlaneSettings, CoreInternals } from '../../libraries/embedded/core.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
-import { freezeCgroup, thawCgroup } from '../../cluster/host/cgroups.ts';
 import { internalWildcard } from '../../cluster/model/contracts/internal-server.ts';
-import type { ClusterParts, SaveResult } from '../../cluster/service/cluster-service.ts';
+import type { ClusterParts } from '../../cluster/service/cluster-service.ts';
 import { pathExists } from '../../cluster/model/state/stored-file.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
@@ -72,7 +71,7 @@ export interface FirstNodeOptions extends NodeSettings {
   readonly tlsSans: readonly string[];
   readonly balancerAddresses: string | undefined;
   /** The control plane settings derived from `extraArgs`. */
-  readonly settings: ControlPlaneSettings & { readonly controllers?: readonly string[]; readonly features?: Features };
+  readonly settings: QuickControlPlaneSettings;
 }
 
 const corefilePath = '/etc/coredns/Corefile';
@@ -133,13 +132,13 @@ async function prepareHostServices(
   return services;
 }
 
-function nodeParts(images: LocalImages, checkpoints: NodeCheckpoints, save: ClusterParts['save']): ClusterParts {
+function nodeParts(images: LocalImages, checkpoints: NodeCheckpoints, saved: SavedParts): ClusterParts {
   return {
     images: () => images.manager(),
     listImageUsers: images.listUsers,
     withAgents: (use) => checkpoints.withAgents(use),
     // A save pauses the pods too.
-    save: (file) => checkpoints.inTurn(() => save(file)),
+    save: (file) => checkpoints.inTurn(() => saveNode(saved, file)),
   };
 }
 
@@ -271,14 +270,8 @@ export async function runFirstNode(
     if (!isStored && isContainer) await states.discardFormer();
     // Persist new keys and a new version now, so that they survive a power failure.
     if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
-    const save = (file: string): Promise<SaveResult> => {
-      const pods = { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') };
-      return saveNode(
-        { ...parts, bootMs, pods, flags: options.savedFlags, nodeNetwork: containerNodeNetwork(ranges) },
-        file,
-      );
-    };
-    markReady({ parts: nodeParts(images, states, save), notReady, workDirectory: imagesDirectory });
+    const saveParts = { ...parts, bootMs, flags: options.savedFlags, ranges };
+    markReady({ parts: nodeParts(images, states, saveParts), notReady, workDirectory: imagesDirectory });
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all([...running, runServices([ingressInstaller(client, deps)], signal)]);
   } finally {

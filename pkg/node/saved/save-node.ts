@@ -5,6 +5,9 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 import { tarCreateFlags, tarEnvironment } from '../../base/archive/extract-tar.ts';
+import { freezeCgroup, thawCgroup } from '../../cluster/host/cgroups.ts';
+import type { ClusterRanges } from '../../cluster/model/config/address-ranges.ts';
+import { containerNodeNetwork } from '../container/container-balancers.ts';
 import { manifestRoomBytes, writeClusterFile, writeManifest } from '../../cluster/saved-files/cluster-directory.ts';
 import {
   type ContainerDetails,
@@ -19,14 +22,14 @@ import { imagesDirectory, type LocalImages } from '../images/local-images.ts';
 import { stateManifest, stateMembers, type StateParts } from './state-writer.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 
-export interface SavedParts extends StateParts, Pick<ContainerDetails, 'flags' | 'nodeNetwork'> {
+export interface SavedParts extends StateParts, Pick<ContainerDetails, 'flags'> {
   readonly images: Pick<LocalImages, 'builtIn' | 'save'>;
-  /** Pauses and resumes all pods of the node. */
-  readonly pods: { freeze(): Promise<void>; thaw(): void };
+  readonly ranges: ClusterRanges;
   /** When this container started. */
   readonly bootMs: number;
 }
 
+const podsCgroup = 'kubepods';
 const run = promisify(execFile);
 
 /** tar's exit code if a file changed while it was being read. */
@@ -42,10 +45,10 @@ const listed = (paths: readonly (string | Buffer)[]): Buffer =>
 /** Archives the volumes while the pods are frozen, and returns the objects of the same moment. */
 async function copyVolumes(
   folder: string,
-  { snapshot, bootMs, pods }: SavedParts,
+  { snapshot, bootMs }: SavedParts,
 ): Promise<{ readonly objects: MemorySnapshot; readonly leftOut: readonly string[] }> {
   try {
-    await pods.freeze();
+    await freezeCgroup(podsCgroup);
     const objects = snapshot();
     const mountedEarlier = (await listWrittenPaths()).map((written) => written.path);
     const { whole, ofNode, leftOut } = volumePaths(objects, mountedEarlier);
@@ -68,7 +71,7 @@ async function copyVolumes(
     });
     return { objects, leftOut };
   } finally {
-    pods.thaw();
+    thawCgroup(podsCgroup);
   }
 }
 
@@ -95,10 +98,9 @@ export async function saveNode(parts: SavedParts, file: string): Promise<SaveRes
   const volumes = path.join(folder, 'volumes.tar');
   await writeContainerDisk(folder, { state, volumes: createReadStream(volumes) }, manifestRoomBytes);
   const diskBytes = state.reduce((sum, { bytes }) => sum + bytes, (await stat(volumes)).size);
-  await writeManifest(
-    folder,
-    containerManifest(manifest, { ...parts, diskBytes, builtImages, ownImages: [...ownImages] }),
-  );
+  const nodeNetwork = containerNodeNetwork(parts.ranges);
+  const details = { flags: parts.flags, nodeNetwork, diskBytes, builtImages, ownImages: [...ownImages] };
+  await writeManifest(folder, containerManifest(manifest, details));
   await writeClusterFile(folder, file);
   return { bytes: (await stat(file)).size, pausedMs, leftOut };
 }

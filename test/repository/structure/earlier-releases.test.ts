@@ -15,9 +15,12 @@ const readers = {
   'records, saved clusters and the local registry': [
     'pkg/base/kubernetes-version.ts',
     'pkg/cluster/model/state/formats.ts',
+    'pkg/cluster/saved-files/container/saved-cluster.ts',
+    'pkg/cluster/saved-files/node-file.ts',
     'pkg/cluster/images/registry/pushed-images.ts',
   ],
   'the objects in a container engine': [
+    'pkg/cluster/drivers/docker/agent-methods.ts',
     'pkg/cluster/drivers/docker/engine-objects.ts',
     'pkg/cluster/drivers/docker/image-names.ts',
   ],

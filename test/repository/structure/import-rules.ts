@@ -1,4 +1,4 @@
-import { layersOfComponents, packageRules, stacks, wiring } from '../../../pkg/layers.ts';
+import { interfaces, layersOfComponents, packageRules, sharedLibraries, stacks, wiring } from '../../../pkg/layers.ts';
 import { isTest, packageOf, type SourceFile } from './source-tree.ts';
 
 /** Each add-on, library and tool is a component of its own. */
@@ -30,6 +30,21 @@ export function brokenRule(file: string, target: string): string | undefined {
   if (imported.layer < importer.layer) return undefined;
   if (isSameComponent) return goesUp(from, to) ? `${from} is below ${to}` : undefined;
   return layersOfComponents.includes(importer.layer) ? 'components do not import each other' : undefined;
+}
+
+/** Returns the package whose interface covers a file. */
+function interfaceOwner(file: string): string {
+  const owners = [...sharedLibraries, ...Object.keys(interfaces), componentDirectory(file)];
+  return owners.filter((name) => file.startsWith(`${name}/`)).toSorted((a, b) => b.length - a.length)[0] ?? file;
+}
+
+/** Returns the entry of an interface that an import uses, "private" if there is none, or undefined if it needs none. */
+export function interfaceEntry(file: string, target: string): string | undefined {
+  const owner = interfaceOwner(target);
+  const isExempt = !file.startsWith('pkg/') || !target.startsWith('pkg/') || sharedLibraries.includes(owner);
+  if (isExempt || interfaceOwner(file) === owner) return undefined;
+  const entries = (interfaces[owner] ?? []).map((name) => `${owner}/${name}`);
+  return entries.find((entry) => target === `${entry}.ts` || target.startsWith(`${entry}/`)) ?? 'private';
 }
 
 /** Returns the packages that each package imports. A wiring file may import packages that build on its own. */

@@ -35,6 +35,7 @@ test('only programs and the entry points of libraries know the default version',
     'pkg/base/options.ts',
     'pkg/base/parse-kubernetes-version.ts',
     // startCluster(), and the commands that create clusters.
+    'pkg/cluster/component-flags/check-components.ts',
     'pkg/cluster/model/settings/resolve.ts',
     'pkg/cluster/model/settings/settings.ts',
     // startControlPlane(), and envtest's programs.

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { packageRules } from '../../../pkg/layers.ts';
+import { interfaces, packageRules } from '../../../pkg/layers.ts';
 import { mentionsHostDirectory } from './host-paths.ts';
-import { brokenRule, packageImports } from './import-rules.ts';
+import { brokenRule, interfaceEntry, packageImports } from './import-rules.ts';
 import { filesWithNode } from './runtime-imports.ts';
 import { functionSizes, isGenerated, isTest, listFiles, readSources, packageOf, root } from './source-tree.ts';
 
@@ -48,6 +48,22 @@ describe('the source tree', () => {
           }),
         ),
     );
+  });
+
+  test('a package is imported only through its interface, which has no unused entry', () => {
+    const imports = sources
+      .filter(({ file }) => !isTest(file) && !file.endsWith('.fixture.ts'))
+      .flatMap(({ file, imports }) => imports.map((target) => ({ file, target, entry: interfaceEntry(file, target) })));
+    const privateImports = imports.filter(({ entry }) => entry === 'private');
+    expectNone(privateImports.map(({ file, target }) => `${file} imports ${target}, which is not in pkg/layers.ts`));
+    const usedEntries = new Set(imports.map(({ entry }) => entry));
+    const entries = Object.entries(interfaces).flatMap(([owner, names]) => names.map((name) => `${owner}/${name}`));
+    expectNone(entries.filter((entry) => !usedEntries.has(entry)));
+  });
+
+  test('the first level of pkg fits on a screen', () => {
+    const entries = readdirSync(path.join(root, 'pkg'), { withFileTypes: true });
+    expect(entries.filter((entry) => entry.isDirectory()).length).toBeLessThanOrEqual(20);
   });
 
   test('files and packages have no import cycles, including type imports', () => {

@@ -26,7 +26,7 @@ export interface AgentStart extends Pick<StartRequest, 'from' | 'recoversEtcd'>,
   readonly force: boolean;
 }
 
-/** Paths are those in the container. `nodes` and `stop` also go to the agents of earlier releases. */
+/** Paths are those in the container. `nodes` and `stop` also go to a running agent of release 3.0.0 or older. */
 export interface AgentMethods {
   start(params: AgentStart): Promise<StartedState>;
   upgrade(params: Pick<Versions, 'kubernetesVersion'> & AgentEngine): Promise<void>;

@@ -2,7 +2,6 @@ import { unrecordedVersion } from '../../../base/kubernetes-version.ts';
 import { stepRunner } from '../../host/step-runner.ts';
 import { isControlPlane } from '../../model/contracts/topology.ts';
 import { bootNodes, startKubernetes } from '../../modes/bootstrap.ts';
-import { KubeadmBootstrap } from '../../modes/kubeadm/kubeadm-bootstrap.ts';
 import { kubeadmMode } from '../../modes/kubeadm/kubeadm-mode.ts';
 import { shutDown } from '../../modes/shutdown/shut-down.ts';
 import { upgradeNodes } from '../../modes/upgrade/upgrade.ts';
@@ -30,7 +29,7 @@ export function vagrantBackend(context: BackendContext): ClusterBackend {
       const booted = await step(() =>
         bootNodes({ ...options, hasImages, etcdRecovery }, (_images, detail) => driver.up(detail, host.signal)),
       );
-      using bootstrap = new KubeadmBootstrap(options, booted);
+      using bootstrap = kubeadmMode.bootstrap(options, booted);
       const notReady = await startKubernetes(bootstrap, step);
       const versions = await versionsOfNodes(context, bootstrap);
       const workers = booted.nodes.filter((node) => !isControlPlane(node)).length;

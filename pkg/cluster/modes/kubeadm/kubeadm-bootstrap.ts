@@ -34,9 +34,6 @@ import { runningKubeadmVersion } from '../upgrade/change-version.ts';
 /** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
 const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
 
-/** How many RSA keys a new control plane needs before it can start. */
-export const kubeadmKeyCount = 14;
-
 export type AdminConnector = (kubeconfigFile: string, clock: Clock) => AdminClient;
 
 /** Runs `kubeadm init` on the first control-plane node, and `kubeadm join` on the others. */

@@ -1,4 +1,4 @@
-import { flushState, hasStateInMemory, type QuickDriver } from './quick-cluster.ts';
+import { flushState, hasStateInMemory, QuickBootstrap, type QuickDriver } from './quick-cluster.ts';
 import { changeQuickVersion } from '../upgrade/change-version.ts';
 import type { ClusterMode } from '../mode.ts';
 import type { ObjectsInMemory } from '../shutdown/shut-down.ts';
@@ -14,6 +14,8 @@ export function quickObjects(driver: Pick<QuickDriver, 'nodes'>): ObjectsInMemor
 /** Each node runs one process, and that of the first node has the objects in its memory. */
 export function quickMode(driver: QuickDriver): ClusterMode {
   return {
+    earlyKeyCount: 0,
+    bootstrap: (options, booted) => new QuickBootstrap({ ...options, driver }, booted),
     objectsInMemory: quickObjects(driver),
     runningVersion: async () => driver.quickVersion,
     startingVersion: () => driver.quickVersion,

@@ -8,7 +8,7 @@ import { answerCalls, callMethod } from '../../../base/line-calls.ts';
 import { ClusterError } from '../../../cluster/model/contracts/cluster-error.ts';
 import { serveUntil } from '../../../cluster/host/serve-until.ts';
 import type { NodeCalls, ObjectCalls } from '../../../cluster/checkpoint/contracts.ts';
-import type { CallRequest, CallResponse } from '../../../cluster/checkpoint/agent-protocol.ts';
+import type { AgentCall, AgentReply } from '../../../cluster/checkpoint/agent-protocol.ts';
 
 /** Creates the objects that serve one session. */
 export interface SessionFactory {
@@ -19,7 +19,7 @@ export interface SessionFactory {
   inTurn(session: () => Promise<void>): Promise<void>;
 }
 
-function describeError(err: unknown): NonNullable<CallResponse['error']> {
+function describeError(err: unknown): NonNullable<AgentReply['error']> {
   if (err instanceof ClusterError) return { code: err.code, message: err.message, fix: err.advice };
   const fix = advice`run ${coxswain('start')} to repair the cluster, and repeat the command`;
   return { code: 'command-failed', message: errorMessage(err), fix };
@@ -30,7 +30,7 @@ async function serveSession(socket: Socket, factory: SessionFactory): Promise<vo
   if (!socket.readable) return;
   const node = factory.node();
   let objects: ObjectCalls | undefined;
-  const handle = async (call: CallRequest): Promise<unknown> => {
+  const handle = async (call: AgentCall): Promise<unknown> => {
     if (call.target === 'node') return callMethod(node, call);
     objects ??= await factory.objects();
     return callMethod(objects, call);

@@ -13,8 +13,6 @@ import type { BackendContext, StartedCluster, StartRequest } from '../../backend
 import { stepRunner } from '../../../host/step-runner.ts';
 import { sandboxOf } from '../../../model/state/layout.ts';
 import { type BootedNodes, bootNodes, type Bootstrap, startKubernetes } from '../../../modes/bootstrap.ts';
-import { KubeadmBootstrap, kubeadmKeyCount } from '../../../modes/kubeadm/kubeadm-bootstrap.ts';
-import { QuickBootstrap } from '../../../modes/quick/quick-cluster.ts';
 import { workloadsNotReady } from '../../../readiness/wait-for-pods.ts';
 import { finishInterruptedShutdown, versionsOfNodes } from '../../start-nodes.ts';
 import { requireServices } from '../require-services.ts';
@@ -32,23 +30,19 @@ interface NamespacesStart {
 }
 
 async function boot({ cluster, context, request }: NamespacesStart, disks: ProvidedDisks): Promise<BootedNodes> {
-  const { driver, spec, stateDirectory } = cluster;
+  const { driver, mode, stateDirectory } = cluster;
   await finishInterruptedShutdown(cluster);
   const options = {
     ...cluster,
     hasImages: request.hasImages === true || disks.hasImages,
     // Nodes that have disks, such as restored ones, have their keys too.
-    earlyKeyCount: driver.exists || spec.quick ? 0 : kubeadmKeyCount,
+    earlyKeyCount: driver.exists ? 0 : mode.earlyKeyCount,
     etcdRecovery: request.recoversEtcd === true ? context.host.print : undefined,
   };
   const startedMs = Date.now();
   const booted = await bootNodes(options, (images, detail) => driver.up(images, detail, cluster.shutDown));
   await requireServices(sandboxOf(stateDirectory), driver.network, startedMs);
   return booted;
-}
-
-function bootstrapOf({ cluster }: NamespacesStart, booted: BootedNodes): Bootstrap {
-  return cluster.spec.quick ? new QuickBootstrap(cluster, booted) : new KubeadmBootstrap(cluster, booted);
 }
 
 /**
@@ -117,7 +111,7 @@ async function runSteps(start: NamespacesStart): Promise<StartedCluster> {
 
   const disks = await step(() => provideDisks(cluster, context, request, openSource));
   const booted = await step(() => boot(start, disks));
-  using bootstrap = bootstrapOf(start, booted);
+  using bootstrap = cluster.mode.bootstrap(cluster, booted);
   const notReadyAtFirst = await startKubernetes(bootstrap, step);
   await step(() => removeSurplusWorkers(start, booted.nodes));
   const notReady = await step(() => upgradeComponents(start, bootstrap, notReadyAtFirst));

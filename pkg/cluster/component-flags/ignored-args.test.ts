@@ -1,4 +1,4 @@
-import { ignoredArgs } from './ignored-args.ts';
+import { ignoredArgs } from './check-components.ts';
 
 test('a flag without an effect gets a warning that names its component', () => {
   const args = [
