@@ -69,7 +69,7 @@ const parallel = [
 
 /** These run the kubectl on the PATH. */
 const withKubectl = [
-  ...['e2e', 'builds', 'rollback', 'stored'].map((name) => project(name, { timeoutMs: 300_000 })),
+  project('e2e', { timeoutMs: 300_000 }),
   project('cluster', {
     timeoutMs: 300_000,
     globalSetup: '<rootDir>/test/e2e/cluster/set-up.ts',
@@ -80,7 +80,7 @@ const withKubectl = [
 const serial = [
   ...withKubectl,
   ...['readme', 'smoke', 'versions'].map((name) => project(name, { timeoutMs: 180_000 })),
-  ...['demo', 'docker-runtime', 'fixtures', 'sequences'].map((name) => project(name, { timeoutMs: 900_000 })),
+  ...['demo', 'docker-runtime', 'fixtures'].map((name) => project(name, { timeoutMs: 900_000 })),
   project('clients', { timeoutMs: 180_000, globalSetup: '<rootDir>/test/integration/clients/fetch-clients.cjs' }),
   project('examples', { timeoutMs: 600_000 }),
   project('dashboard'),

@@ -13,34 +13,23 @@ jobs:
   stage:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
         include:
           - { stage: cluster, micromamba: true }
-          - { stage: rollback, go: true, micromamba: true }
-          - { stage: builds, go: true, micromamba: true }
-          - { stage: stored, go: true, micromamba: true }
           - { stage: e2e, go: true, micromamba: true }
-          - { stage: long-sequences }
           - { stage: slow, go: true, micromamba: true }
-          - { stage: full-sweeps }
-          - { stage: replay-1.34 }
-          - { stage: simulation }
-          - { stage: costs }
           - { stage: clients, go: true, micromamba: true, languages: true }
-          - { stage: examples, go: true, languages: true }
+          - { stage: long, go: true, languages: true }
           - { stage: fixtures, go: true, languages: true }
           - { stage: dashboard }
           - { stage: containers, go: true, micromamba: true, languages: true }
           - { stage: cri }
           - { stage: upgrade, history: true }
-          - { stage: macos }
-          - { stage: distributions }
+          - { stage: simulated-hosts }
           - { stage: hosts, micromamba: true }
-          - { stage: readme-hosts, micromamba: true }
-          - { stage: new-seeds }
           - { stage: new-sequences }
           - { stage: new-inputs }
           - { stage: oracles, go: true }

@@ -11,6 +11,9 @@ import { memberStream } from './archive.ts';
 import type { ClusterFile, Compression } from './cluster-file.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 
+const stateBytesMax = 4 * 2 ** 30;
+const quickStateFile = /^nodes\/m-k8s\/var-lib\/coxswain\/state\.tar$/;
+
 export function decompress(compression: Compression, input: Readable): AsyncIterable<Buffer> {
   const stream = compression === 'gzip' ? createGunzip() : createZstdDecompress();
   return input.on('error', (err) => stream.destroy(err)).pipe(stream);
@@ -49,10 +52,11 @@ async function writeParts(target: string, parts: readonly FilePart[], realBytes:
  * `wanted` must not match "..". Throws a SavedFileError if the files are larger than `bytesMax` in total.
  */
 export async function extractDiskFiles(
-  { file, manifest, parts }: ClusterFile,
+  { file, manifest, parts }: Omit<ClusterFile, 'format'>,
   wanted: RegExp,
   directory: string,
-  bytesMax: number,
+  bytesMax = stateBytesMax,
+  countMax = Infinity,
 ): Promise<readonly string[]> {
   const names: string[] = [];
   let totalBytes = 0;
@@ -75,7 +79,7 @@ export async function extractDiskFiles(
       const content = (await input.read(paddedSize(size))).subarray(0, size);
       const fileParts = sparseBytes === undefined ? [{ offset: 0, content }] : sparseParts(content, realBytes);
       await writeParts(path.join(directory, name), fileParts, realBytes);
-      names.push(name);
+      if (names.push(name) === countMax) return names;
     }
     await input.finish();
     return names;
@@ -85,4 +89,11 @@ export async function extractDiskFiles(
   } finally {
     disks.destroy();
   }
+}
+
+/** Copies the state file of a quick cluster to a place below `directory`, and returns its path. */
+export async function extractQuickState(saved: Omit<ClusterFile, 'format'>, directory: string): Promise<string> {
+  const [name] = await extractDiskFiles(saved, quickStateFile, directory, stateBytesMax, 1);
+  if (name === undefined) throw damaged(saved.file, 'it has no state.tar');
+  return path.join(directory, name);
 }

@@ -18,16 +18,14 @@ import { NodeFileSystem } from '../../etcd/wal/node-file-system.ts';
 import { readSegments } from '../../etcd/wal/wal-reader.ts';
 import { replay, type WalContent } from '../../etcd/wal/wal-replay.ts';
 import type { ClusterFile } from '../../cluster/saved-files/cluster-file.ts';
-import { extractDiskFiles } from '../../cluster/saved-files/disk-files.ts';
+import { extractDiskFiles, extractQuickState } from '../../cluster/saved-files/disk-files.ts';
 import { readNodeFile, readPart } from '../../cluster/saved-files/node-file.ts';
 import { damaged } from '../../cluster/saved-files/saved-file-error.ts';
 import { stateOfStore } from './etcd-state.ts';
 import { unpackObjects } from './packed-objects.ts';
 import type { SavedState } from './saved-state.ts';
 
-const quickStateFile = /^nodes\/m-k8s\/var-lib\/coxswain\/state\.tar$/;
 const etcdFiles = /^nodes\/m\d*-k8s\/var-lib\/etcd\/([\w-]+\/)?member\/(wal\/[\w-]+\.wal|snap\/[\w-]+\.db)$/;
-const stateFilesBytesMax = 4 * 2 ** 30;
 
 interface MemberLog extends WalContent {
   readonly directory: string;
@@ -69,7 +67,7 @@ function rebuildStore(file: string, files: FileSystem, { directory, entries, sna
 }
 
 async function readEtcdMembers(saved: ClusterFile, directory: string, features?: Features): Promise<SavedState> {
-  const names = await extractDiskFiles(saved, etcdFiles, directory, stateFilesBytesMax);
+  const names = await extractDiskFiles(saved, etcdFiles, directory);
   const members = new Set(names.map((name) => path.join(directory, name, '../..')));
   const files = new NodeFileSystem();
   try {
@@ -85,14 +83,8 @@ export async function readClusterState(saved: ClusterFile, nowMs: number, featur
   const directory = await mkdtemp(path.join(tmpdir(), 'coxswain-state-'));
   try {
     if (saved.manifest.quick === undefined) return await readEtcdMembers(saved, directory, features);
-    const [name] = await extractDiskFiles(saved, quickStateFile, directory, stateFilesBytesMax);
-    if (name === undefined) throw damaged(saved.file, 'it has no state.tar');
-    return unpackObjects(
-      await readPart(await readNodeFile(path.join(directory, name)), 'objects.json.gz'),
-      nowMs,
-      false,
-      features,
-    );
+    const state = await readNodeFile(await extractQuickState(saved, directory));
+    return unpackObjects(await readPart(state, 'objects.json.gz'), nowMs, false, features);
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

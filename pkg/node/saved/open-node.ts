@@ -1,12 +1,10 @@
 /** Opens what a quick node starts from: its state file, or a saved cluster. */
 import { createReadStream } from 'node:fs';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { Features } from '../../api/features/features.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 import { isWhiteout, type TarRules } from '../../base/archive/tar-filter.ts';
-import { paddedSize } from '../../base/archive/tar-header.ts';
-import { Input, readEntry } from '../../base/archive/tar-input.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ServiceDependencies } from '../../base/lifecycle.ts';
@@ -19,12 +17,12 @@ import {
   requireOneQuickNode,
   type SavedCluster,
 } from '../../cluster/saved-files/container/saved-cluster.ts';
-import { decompress } from '../../cluster/saved-files/disk-files.ts';
+import { decompress, extractQuickState } from '../../cluster/saved-files/disk-files.ts';
 import { imageAliases } from '../../cluster/saved-files/image-aliases.ts';
 import { requireArchitecture } from '../../cluster/saved-files/manifest.ts';
 import { type NodeFile, readPart, type SavedKeys } from '../../cluster/saved-files/node-file.ts';
 import { openSavedFile } from '../../cluster/saved-files/open-saved-file.ts';
-import { damaged, describeFailure } from '../../cluster/saved-files/saved-file-error.ts';
+import { describeFailure } from '../../cluster/saved-files/saved-file-error.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { unpackObjects } from '../../libraries/saved-state/packed-objects.ts';
 import type { SavedState } from '../../libraries/saved-state/saved-state.ts';
@@ -103,18 +101,9 @@ export async function openStateFile(stateFile: string, target: RestoreTarget, na
 const diskDepth = 2;
 
 async function extractStateFile({ folder, manifest }: ExtractedCluster): Promise<string> {
-  using disks = new DisposableStack();
-  const compressed = disks.adopt(createReadStream(path.join(folder, 'disks')), (stream) => stream.destroy());
-  const input = new Input(decompress(manifest.compression, compressed));
-  for (let entry = await readEntry(input); entry !== undefined; entry = await readEntry(input)) {
-    if (pathOnNode(entry.name.split('/').slice(diskDepth).join('/')) === quickStateFile) {
-      const stateFile = path.join(folder, 'state.tar');
-      await writeFile(stateFile, input.stream(entry.size), { mode: 0o600 });
-      return stateFile;
-    }
-    await input.skip(paddedSize(entry.size));
-  }
-  throw new Error('it has no state.tar');
+  const file = path.join(folder, 'disks');
+  const parts = new Map([['disks', { name: 'disks', offset: 0, bytes: (await stat(file)).size }]]);
+  return extractQuickState({ file, manifest, parts }, folder);
 }
 
 /** Reads the objects of a saved cluster. `restoreVolumesAndImages` restores the rest. */
@@ -124,9 +113,7 @@ export async function openSavedNode(name: string, target: RestoreTarget, work = 
   const extracted = { manifest, folder: await mkdtemp(path.join(work, 'restore-')) };
   try {
     await extract(extracted.folder).catch(rejectFile);
-    const stateFile = await extractStateFile(extracted).catch((cause: unknown) =>
-      rejectFile(damaged(name, errorMessage(cause), cause)),
-    );
+    const stateFile = await extractStateFile(extracted).catch(rejectFile);
     return { ...(await openStateFile(stateFile, target, name)), extracted };
   } catch (err) {
     await rm(extracted.folder, { recursive: true, force: true });

@@ -7,6 +7,7 @@ import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../../pkg/base/pki/certificates.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/libraries/testcontainers/library.ts';
+import { startCluster } from '../../../pkg/libraries/start-cluster/library.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';
@@ -200,6 +201,26 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
   const again = configOf(cluster);
   expect(await labelOfNew(again, 'second')).toBe('yes');
   expect(await keeperWith(again, 4)).toBe(name);
+});
+
+test('the file of a container opens as a quick cluster, and the reverse', async () => {
+  await cluster?.stop();
+  cluster = undefined;
+  const ofQuick = path.join(folder, 'quick.tar');
+  {
+    await using quick = await startCluster({ driver: 'docker', from: file });
+    const config = new KubeConfig();
+    config.loadFromString(quick.kubeconfig);
+    expect(await labelOfNew(config, 'on-quick')).toBe('yes');
+    await keeperWith(config, 3);
+    await quick.saveTo(ofQuick);
+  }
+  cluster = await new CoxswainContainer().withSavedCluster(ofQuick).start();
+  const config = configOf(cluster);
+  expect(await labelOfNew(config, 'in-container')).toBe('yes');
+  await keeperWith(config, 5);
+  const { items } = await config.makeApiClient(CoreV1Api).listNamespacedConfigMap({ namespace });
+  expect(items.map(({ metadata }) => metadata?.name)).toContain('on-quick');
 });
 
 test('a file of release 1.36.0 is restored, and its token stays valid', async () => {

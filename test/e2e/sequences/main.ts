@@ -33,6 +33,8 @@ const { values: flags } = parseArgs({
   },
 });
 
+const isContainer = flags.driver === 'testcontainers';
+
 function wholeNumber(
   name: 'seed' | 'seeds' | 'steps' | 'jobs' | 'quick-percent' | 'shrink-minutes',
   min: number,
@@ -84,7 +86,8 @@ function selectedSequences(releases: readonly FormerRelease[]): readonly (readon
     ]);
   }
   const seeds = Array.from({ length: wholeNumber('seeds', 1) }, (_, index) => wholeNumber('seed', 0) + index);
-  const options = { length: wholeNumber('steps', 1), releases, quickShare: wholeNumber('quick-percent', 0) / 100 };
+  const quickShare = wholeNumber('quick-percent', 0) / 100;
+  const options = { length: wholeNumber('steps', 1), releases, quickShare, isContainer };
   return seeds.map((seed) => [`seed-${seed}`, drawSequence(seed, options)]);
 }
 
@@ -95,7 +98,10 @@ async function main(): Promise<number> {
   const shrinkMs = wholeNumber('shrink-minutes', 0) * 60_000;
   mkdirSync(flags.output, { recursive: true });
   const user = flags['ordinary-user'] ? new OrdinaryUser() : undefined;
-  await using driver = await CommandDriver.start({ user, checkouts, nodeDriver: flags.driver });
+  await using commands = isContainer
+    ? undefined
+    : await CommandDriver.start({ user, checkouts, nodeDriver: flags.driver });
+  const driver = commands ?? (await import('./cluster/container-driver.ts')).containerDriver;
   let passed = 0;
   await inParallel(sequences, jobs, async ([name, sequence]) => {
     if (await runAndReport(driver, name, sequence, shrinkMs)) passed++;

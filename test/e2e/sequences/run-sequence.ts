@@ -44,7 +44,8 @@ class SequenceRun implements AsyncDisposable {
   }
 
   async perform(step: Step, before: Model): Promise<void> {
-    const { target, dataNode } = must(this.#state, 'the run has started');
+    const state = must(this.#state, 'the run has started');
+    const { target, dataNode } = state;
     switch (step.kind) {
       case 'change-files':
       case 'set-object':
@@ -59,6 +60,11 @@ class SequenceRun implements AsyncDisposable {
         return target.cluster.perform(step);
       case 'delete-checkpoint':
         if (step.name in before.checkpoints) await target.cluster.perform(step);
+        return;
+      case 'stop-and-start':
+        await target.cluster.perform(step);
+        // A container can get another port.
+        state.target = await this.#connect(target.cluster);
         return;
       default:
         return target.cluster.perform(step);

@@ -1,4 +1,4 @@
-// A test's directory chooses its stage, and the Jest project of the same name. The innermost directory counts.
+// A test's directory chooses its Jest project, and so its stage. The innermost directory counts.
 
 /** Tests outside these directories are in the stage "unit". */
 const stageDirectories = {
@@ -9,7 +9,6 @@ const stageDirectories = {
   dashboard: 'test/integration/dashboard',
   examples: 'test/integration/examples',
   e2e: 'test/e2e',
-  builds: 'test/e2e/builds',
   cluster: 'test/e2e/cluster',
   containers: 'test/e2e/containers',
   cri: 'test/e2e/cri',
@@ -17,10 +16,7 @@ const stageDirectories = {
   'docker-runtime': 'test/e2e/docker-runtime',
   fixtures: 'test/e2e/fixtures',
   readme: 'test/e2e/readme',
-  rollback: 'test/e2e/rollback',
-  sequences: 'test/e2e/sequences',
   smoke: 'test/e2e/smoke',
-  stored: 'test/e2e/stored',
   versions: 'test/e2e/versions',
 };
 

@@ -32,7 +32,7 @@ export async function resumeStage(
   if (!isPlainJest) return hasFailed ? earlier : run(stage);
 
   const { command } = inJest('--runTestsByPath', ...incomplete.map(({ name }) => name));
-  const later = await run({ ...stage, command });
+  const later = await run({ ...stage, command, followedBy: [] });
   if (later.exitCode === skippedCode) return earlier;
   return {
     stage,

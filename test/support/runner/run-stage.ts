@@ -1,10 +1,10 @@
 /** Runs the command of one stage, and collects its results. */
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { skippedCode, type FileResult, type StageResult } from './results.ts';
 import { firstUnmetNeed } from './stage-needs.ts';
-import type { Stage } from './stage.ts';
+import type { Runnable, Stage } from './stage.ts';
 
 export interface RunOptions {
   /** Gets each stage's log and Jest's report. */
@@ -19,9 +19,13 @@ const shownLogLines = 150;
 const logPath = (directory: string, name: string): string => path.join(directory, `${name}.log`);
 
 /** Resolves to the exit code. */
-function runCommand({ name, command, env }: Stage, { directory, isVerbose, signal }: RunOptions): Promise<number> {
+function runCommand(
+  name: string,
+  { command, env }: Runnable,
+  { directory, isVerbose, signal }: RunOptions,
+): Promise<number> {
   const [program, ...args] = command;
-  const log = openSync(logPath(directory, name), 'w');
+  const log = openSync(logPath(directory, name), 'a');
   const output = isVerbose ? 'inherit' : log;
   const child = spawn(program, args, { stdio: ['ignore', output, output], env: { ...process.env, ...env }, signal });
   closeSync(log);
@@ -41,16 +45,37 @@ function lastLogLines(directory: string, name: string, count: number): string {
   return readFileSync(logPath(directory, name), 'utf8').trimEnd().split('\n').slice(-count).join('\n');
 }
 
+async function runPart(
+  name: string,
+  part: Runnable,
+  options: RunOptions,
+): Promise<Pick<StageResult, 'exitCode' | 'files'>> {
+  const report = path.join(options.directory, `${name}.json`);
+  if (part.isJest !== true) return { exitCode: await runCommand(name, part, options), files: [] };
+  rmSync(report, { force: true });
+  const exitCode = await runCommand(
+    name,
+    { ...part, command: [...part.command, '--json', `--outputFile=${report}`] },
+    options,
+  );
+  return { exitCode, files: readReport(report) };
+}
+
 export async function runStage(stage: Stage, options: RunOptions): Promise<StageResult> {
   const unmetNeed = firstUnmetNeed(stage.needs);
   if (unmetNeed !== undefined) return { stage, exitCode: skippedCode, seconds: 0, files: [], skipReason: unmetNeed };
 
-  const report = path.join(options.directory, `${stage.name}.json`);
-  rmSync(report, { force: true });
-  const reportFlags = stage.isJest ? ['--json', `--outputFile=${report}`] : [];
+  writeFileSync(logPath(options.directory, stage.name), '');
   const startMs = performance.now();
-  const exitCode = await runCommand({ ...stage, command: [...stage.command, ...reportFlags] }, options);
-  const result = { stage, exitCode, seconds: (performance.now() - startMs) / 1000, files: readReport(report) };
+  const parts = [];
+  for (const part of [stage, ...(stage.followedBy ?? [])]) {
+    if (options.signal?.aborted !== true || part === stage) parts.push(await runPart(stage.name, part, options));
+  }
+  // A failure counts before a part that was left out.
+  const codes = parts.map((part) => part.exitCode).filter((code) => code !== 0);
+  const exitCode = codes.find((code) => code !== skippedCode) ?? codes[0] ?? 0;
+  const seconds = (performance.now() - startMs) / 1000;
+  const result = { stage, exitCode, seconds, files: parts.flatMap(({ files }) => files) };
   if (exitCode !== skippedCode || options.isVerbose) return result;
   return { ...result, skipReason: lastLogLines(options.directory, stage.name, 1) };
 }

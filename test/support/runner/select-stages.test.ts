@@ -39,8 +39,8 @@ function listTestFiles(suffix: string): readonly string[] {
 
 test('each directory of tests has a stage that runs its Jest project', () => {
   for (const name of Object.keys(stageDirectories)) {
-    const command = stages.find((stage) => stage.name === name)?.command ?? [];
-    expect(command.join(' ')).toMatch(new RegExp(`--selectProjects ${name}|test/e2e/${name}/run.sh`));
+    const commands = stages.map(({ command }) => command.join(' '));
+    expect(commands).toContainEqual(expect.stringMatching(`--selectProjects ${name}( |$)|test/e2e/${name}/run.sh`));
   }
 });
 

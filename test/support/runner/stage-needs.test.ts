@@ -1,6 +1,6 @@
 // Removes each program in turn from a host that has stubs of all, and runs the stages that use it.
 import type * as childProcess from 'node:child_process';
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { linux, testWith } from '../../../pkg/base/testing/host-features.ts';
@@ -24,15 +24,15 @@ jest.mock('node:child_process', () => {
   return { ...actual, spawnSync };
 });
 
-const onCluster = 'cluster-sample cluster rollback builds stored e2e';
-const asRoot = `${onCluster} docker-smoke docker-runtime containers cri upgrade macos hosts`;
+const onCluster = 'cluster-sample cluster e2e';
+const asRoot = `${onCluster} docker-smoke docker-runtime containers cri upgrade simulated-hosts hosts`;
 const stagesByProgram: Readonly<Record<string, string>> = {
-  'namespaces-driver': `${asRoot} readme images demo smoke versions sequences long-sequences new-sequences`,
+  'namespaces-driver': `${asRoot} readme images demo smoke versions new-sequences`,
   unshare: asRoot,
   nsenter: 'docker-smoke containers',
-  containerd: 'containers upgrade macos',
+  containerd: 'containers upgrade simulated-hosts',
   curl: `${onCluster} containers`,
-  ip: `${onCluster} macos`,
+  ip: `${onCluster} simulated-hosts`,
   kubectl: onCluster,
   openssl: onCluster,
   ps: onCluster,
@@ -43,15 +43,15 @@ const stagesByProgram: Readonly<Record<string, string>> = {
   javac: 'fixtures',
   mvn: 'fixtures',
   python3: 'fixtures',
-  micromamba: 'binaries differential hosts readme-hosts',
+  micromamba: 'binaries differential hosts',
   shellcheck: 'shellcheck',
   ruby: 'vagrantfile',
   chromium: 'dashboard',
   firefox: 'dashboard',
-  debootstrap: 'hosts readme-hosts',
+  debootstrap: 'hosts',
   etcd: 'slow',
   '.cache/etcd-tools/usr/bin/etcd': 'slow',
-  '.cache/clients/kubectl': 'replay replay-1.34 slow clients',
+  '.cache/clients/kubectl': 'replay slow clients',
 };
 
 function run(name: string): Promise<StageResult> {
@@ -85,4 +85,11 @@ test.each(Object.entries(stagesByProgram))('without %s, these are left out: %s',
     expect(summary([result], 0)).toContain(`the stage ${result.stage.name}\n\n0 passed, 0 failed, 1 skipped`);
     expect(totalOf([{ ...result, stage: { ...result.stage, forbidsSkips: true } }]).failed).toBe(1);
   }
+});
+
+testWith(linux)('every command of a stage runs, and the first failure is its result', async () => {
+  const exitWith = (code: number) => ({ command: ['/bin/sh', '-c', `echo ${code}; exit ${code}`] as const });
+  const stage = { name: 'parts', needs: [], ...exitWith(77), followedBy: [exitWith(3), exitWith(0)] };
+  expect(await runStage(stage, { directory: mockHost, isVerbose: false })).toMatchObject({ exitCode: 3 });
+  expect(readFileSync(path.join(mockHost, 'parts.log'), 'utf8')).toBe('77\n3\n0\n');
 });

@@ -12,23 +12,27 @@ export type Sharing = 'core' | 'background' | 'none';
 
 export type Command = readonly [program: string, ...args: string[]];
 
-export interface Stage {
-  readonly name: string;
+export interface Runnable {
   readonly command: Command;
-  /** What the host must have besides Node.js and the npm packages. Without one of these, the stage is left out. */
-  readonly needs: readonly Need[];
-  /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
+  /** The command accepts Jest's flags, so its tests are counted. A stage without such a command counts as one test. */
   readonly isJest?: true;
-  readonly sharing?: Sharing;
   /** Changes to the environment. `undefined` removes a variable. */
   readonly env?: NodeJS.ProcessEnv;
+}
+
+/** Tests get a stage of their own only if they need something else from the host, or belong to another Make target. */
+export interface Stage extends Runnable {
+  readonly name: string;
+  /** What the host must have besides Node.js and the npm packages. Without one of these, the stage is left out. */
+  readonly needs: readonly Need[];
+  /** Further commands with the same needs. They run in turn, also after a failure. */
+  readonly followedBy?: readonly Runnable[];
+  readonly sharing?: Sharing;
   /** The stages that provide its files. They are selected with it, and also run in a resumed run. */
   readonly preparedBy?: readonly string[];
   /** A skipped test counts as failed, unless `expected-skips.ts` lists it. */
   readonly forbidsSkips?: true;
 }
-
-type Runnable = Pick<Stage, 'command' | 'isJest' | 'env'>;
 
 export const jestProgram = 'node_modules/jest/bin/jest.js';
 

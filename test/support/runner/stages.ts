@@ -3,7 +3,7 @@ import path from 'node:path';
 import { basicIntegrationFiles, clusterSample } from './file-lists.ts';
 import type { Need } from './stage-needs.ts';
 import { inJest, jestProject, make, node, script, withExtraWorkers, withoutExtraCas } from './stage.ts';
-import type { Command, Stage } from './stage.ts';
+import type { Command, Runnable, Stage } from './stage.ts';
 
 const tsc = (project: string): Command => node('node_modules/@typescript/native/bin/tsc', '-p', project);
 
@@ -17,20 +17,18 @@ function withClusters(stage: Stage): Stage {
 }
 
 /** Runs the test files that contain `text` again, with other variables. */
-function rerun(name: string, text: string, env: NodeJS.ProcessEnv): Stage {
-  return { name, command: ['test/support/runner/jest-containing.sh', text], isJest: true, env, needs: ['linux'] };
+function rerun(text: string, env: NodeJS.ProcessEnv): Runnable {
+  return { command: ['test/support/runner/jest-containing.sh', text], isJest: true, env };
 }
 
 const clusterTools: readonly Need[] = ['kubectl', 'ps', 'ip', 'ss', 'curl', 'openssl', 'root', 'nodes'];
 
-/** The end-to-end tests take hours. They have several stages, because a resumed run repeats a whole stage. */
 function e2eStage(name: string): Stage {
   return withClusters({ name, ...jestProject(name), needs: clusterTools, preparedBy: ['images', 'binaries'] });
 }
 
-function sequencesStage(name: string, firstSeed: string): Stage {
-  const command = script('test/e2e/sequences/main.ts', `--seed=${firstSeed}`, '--seeds=20');
-  return withClusters({ name, command, needs: ['nodes'], sharing: 'none' });
+function sequences(firstSeed: string): Runnable {
+  return { command: script('test/e2e/sequences/main.ts', `--seed=${firstSeed}`, '--seeds=20') };
 }
 
 /** `make test` installs nothing, needs no root, and must take at most ten minutes on two cores. */
@@ -49,8 +47,7 @@ export const testStages: readonly Stage[] = [
     isJest: true,
     needs: ['linux', 'docker'],
   }),
-  check('types', tsc('tsconfig.json')),
-  check('format', ['npm', 'run', '--silent', 'check-format']),
+  { ...check('types', tsc('tsconfig.json')), followedBy: [{ command: ['npm', 'run', '--silent', 'check-format'] }] },
   { name: 'unit', ...withExtraWorkers(0, jestProject('unit')), needs: [] },
   {
     name: 'processes',
@@ -60,15 +57,19 @@ export const testStages: readonly Stage[] = [
 ];
 
 const furtherChecks: readonly Stage[] = [
-  check('lint', node('node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto')),
-  check('dead-code', node('node_modules/knip/bin/knip.js', '--no-progress')),
+  {
+    ...check('lint', node('node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto')),
+    followedBy: [
+      { command: node('node_modules/knip/bin/knip.js', '--no-progress') },
+      { command: tsc('pkg/tools/dashboard/tsconfig.json') },
+      { command: script('proto/generator/main.ts', '--check') },
+    ],
+  },
   { name: 'structure', ...inJest('--runInBand', '--selectProjects', 'structure'), needs: ['git'], sharing: 'core' },
-  check('dashboard-types', tsc('pkg/tools/dashboard/tsconfig.json')),
   check('shellcheck', script('test/support/runner/shellcheck.ts'), ['shellcheck', 'git']),
-  check('generated', script('proto/generator/main.ts', '--check')),
 ];
 
-export const staticChecks: readonly string[] = ['types', 'format', ...furtherChecks.map(({ name }) => name)];
+export const staticChecks: readonly string[] = ['types', ...furtherChecks.map(({ name }) => name)];
 
 /** `make test-ci` adds these. Both together must take at most 25 minutes on two cores. */
 export const ciStages: readonly Stage[] = [
@@ -85,11 +86,16 @@ export const ciStages: readonly Stage[] = [
     env: { TEST_CLUSTER_DIR: path.resolve('.cache/sample'), TEST_CLUSTER_PORT: '16443' },
     needs: clusterTools,
   }),
-  withClusters({ name: 'sequences', ...jestProject('sequences'), needs: ['nodes', 'rootless nodes'] }),
   ...furtherChecks,
   { name: 'integration', ...withExtraWorkers(2, jestProject('integration')), needs: ['linux'] },
   { ...check('replay', script('test/upstream/replay/run.ts', '--gate'), ['recorded kubectl']), env: withoutExtraCas },
-  { ...check('api-coverage', script('test/upstream/api-coverage/run.ts', '--check')), env: withoutExtraCas },
+  {
+    ...check('fuzz', script('test/robustness/fuzz/main.ts')),
+    followedBy: [
+      { command: script('test/upstream/decisions/main.ts') },
+      { command: script('test/upstream/api-coverage/run.ts', '--check'), env: withoutExtraCas },
+    ],
+  },
   // In the background, these two would end long after all other stages.
   withClusters({
     name: 'versions',
@@ -103,8 +109,6 @@ export const ciStages: readonly Stage[] = [
     needs: ['make', 'root', 'nodes'],
     sharing: 'core',
   }),
-  check('fuzz', script('test/robustness/fuzz/main.ts')),
-  check('decisions', script('test/upstream/decisions/main.ts')),
   {
     // These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it.
     ...check('vagrantfile', [
@@ -129,21 +133,27 @@ export const longStages: readonly Stage[] = [
     needs: ['upstream binaries'],
     sharing: 'none',
   },
-  ...['cluster', 'rollback', 'builds', 'stored', 'e2e'].map(e2eStage),
-  sequencesStage('long-sequences', '1'),
+  // The files of "cluster" share three nodes.
+  e2eStage('cluster'),
+  { ...e2eStage('e2e'), followedBy: [sequences('1')] },
   { name: 'slow', ...jestProject('slow'), needs: ['etcd', 'etcd 3.5', 'recorded kubectl'], preparedBy: ['images'] },
-  rerun('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
   {
-    name: 'replay-1.34',
-    command: script('test/upstream/replay/run.ts', '--gate'),
-    env: { KUBERNETES_VERSION: '1.34' },
+    name: 'long',
+    ...jestProject('examples'),
+    followedBy: [
+      rerun('sweepSize(', { FULL_SWEEPS: '1' }),
+      // test/integration/simulation/simulation.test.ts has seeds 1 to 25.
+      { command: [simulation, '26', '275'] },
+      { command: ['test/bench/run.sh', 'costs'] },
+    ],
+    needs: ['linux'],
+  },
+  {
+    name: 'clients',
+    ...jestProject('clients'),
+    followedBy: [{ command: script('test/upstream/replay/run.ts', '--gate'), env: { KUBERNETES_VERSION: '1.34' } }],
     needs: ['recorded kubectl'],
   },
-  // test/integration/simulation/simulation.test.ts has seeds 1 to 25.
-  check('simulation', [simulation, '26', '275']),
-  check('costs', ['test/bench/run.sh', 'costs']),
-  { name: 'clients', ...jestProject('clients'), needs: ['recorded kubectl'] },
-  { name: 'examples', ...jestProject('examples'), needs: [] },
   {
     name: 'fixtures',
     command: ['test/e2e/fixtures/run.sh'],
@@ -168,30 +178,19 @@ export const longStages: readonly Stage[] = [
     preparedBy: ['images'],
   },
   {
-    name: 'macos',
+    name: 'simulated-hosts',
     command: [simulatedHosts, 'macos'],
+    followedBy: [{ command: [simulatedHosts, 'ubuntu', 'fedora', 'wsl', 'hardened'] }],
     preparedBy: ['images'],
-    needs: ['containerd', 'ip', 'root', 'nodes'],
-    sharing: 'none',
-  },
-  {
-    name: 'distributions',
-    command: [simulatedHosts, 'ubuntu', 'fedora', 'wsl', 'hardened'],
-    preparedBy: ['images'],
-    needs: ['ip', 'root', 'rootless nodes'],
+    needs: ['containerd', 'ip', 'root', 'nodes', 'rootless nodes'],
     sharing: 'none',
   },
   {
     name: 'hosts',
     command: ['test/platforms/hosts/run.sh', 'quick'],
-    needs: ['git', 'debootstrap', 'micromamba', 'root', 'nodes'],
+    followedBy: [{ command: ['test/platforms/hosts/readme.sh'] }],
+    needs: ['git', 'debootstrap', 'micromamba', 'root', 'nodes', 'rootless nodes'],
     preparedBy: ['images'],
-    sharing: 'none',
-  },
-  {
-    name: 'readme-hosts',
-    command: ['test/platforms/hosts/readme.sh'],
-    needs: ['git', 'debootstrap', 'micromamba', 'root', 'rootless nodes'],
     sharing: 'none',
   },
 ];
@@ -201,9 +200,13 @@ const seed = process.env['SEED'] || String(Math.floor(Date.now() / 86_400_000) *
 
 /** `make test STAGE=random` runs these. They can fail without a change to the code, so they do not decide a release. */
 export const randomStages: readonly Stage[] = [
-  check('new-seeds', [simulation, seed, '100']),
-  sequencesStage('new-sequences', seed),
-  rerun('new-inputs', "from 'fast-check'", { SEED: seed }),
+  {
+    name: 'new-inputs',
+    ...rerun("from 'fast-check'", { SEED: seed }),
+    followedBy: [{ command: [simulation, seed, '100'] }],
+    needs: ['linux'],
+  },
+  withClusters({ name: 'new-sequences', ...sequences(seed), needs: ['nodes'], sharing: 'none' }),
   check('oracles', script('test/upstream/oracles/main.ts', `--seed=${seed}`), ['go']),
   { name: 'differential', command: make('differential', `SEED=${seed}`), needs: ['make', 'go', 'upstream server'] },
 ];

@@ -12,6 +12,8 @@ export interface DrawOptions {
   readonly releases: readonly FormerRelease[];
   /** The share of the sequences that run on a quick cluster. */
   readonly quickShare?: number;
+  /** Draws only what one quick node in a container can do. */
+  readonly isContainer?: boolean;
 }
 
 type DrawnKind = Exclude<Step['kind'], 'upgrade'>;
@@ -63,6 +65,14 @@ function weights(model: Model, previous: Step | undefined): Readonly<Record<Draw
     'change-version': ifCurrent,
   };
 }
+
+const containerWeights = {
+  'delete-checkpoint': 0,
+  fork: 0,
+  'save-and-restore': 2,
+  'add-worker': 0,
+  'change-version': 0,
+};
 
 function drawKind(dice: Dice, weightByKind: Readonly<Record<DrawnKind, number>>): DrawnKind {
   const entries = Object.entries(weightByKind) as [DrawnKind, number][];
@@ -139,11 +149,12 @@ function drawKill(dice: Dice): { readonly killAt: number } {
   return { killAt: randomInt(dice, 15, 95) / 100 };
 }
 
-export function drawSequence(seed: number, { length, releases, quickShare = 0.6 }: DrawOptions): Sequence {
+export function drawSequence(seed: number, options: DrawOptions): Sequence {
+  const { length, releases, quickShare = 0.6, isContainer = false } = options;
   const dice = new Dice(seed);
   const release = releases.length > 0 && dice.chance(0.5) ? dice.pick(releases) : 'current';
   const stepsBeforeUpgrade = Math.min(randomInt(dice, 2, 6), length - 1);
-  const setup = drawSetup(dice, release, quickShare);
+  const setup = { ...drawSetup(dice, release, quickShare), ...(isContainer && { isQuick: true, workers: 0 }) };
   const steps: Step[] = [];
   let model = initialModel(setup, release);
   while (steps.length < length) {
@@ -154,7 +165,9 @@ export function drawSequence(seed: number, { length, releases, quickShare = 0.6 
             dice,
             setup,
             model,
-            steps.length === 0 ? 'change-files' : drawKind(dice, weights(model, steps.at(-1))),
+            steps.length === 0
+              ? 'change-files'
+              : drawKind(dice, { ...weights(model, steps.at(-1)), ...(isContainer && containerWeights) }),
           );
     steps.push(step);
     model = modelAfter(model, step);

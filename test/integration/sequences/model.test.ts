@@ -1,7 +1,7 @@
-import { drawSequence } from './draw-sequence.ts';
-import { formerReleases } from './places.ts';
-import type { Sequence } from './sequence.ts';
-import { shrink } from './shrink.ts';
+import { drawSequence } from '../../e2e/sequences/model/draw-sequence.ts';
+import { formerReleases } from '../../e2e/sequences/model/places.ts';
+import type { Sequence } from '../../e2e/sequences/model/sequence.ts';
+import { shrink } from '../../e2e/sequences/model/shrink.ts';
 
 const options = { length: 15, releases: formerReleases };
 

@@ -1,11 +1,12 @@
-/** Two short seeds for CI. README.md has the command for a range of longer ones. */
+/** Two short seeds for CI. ../sequences/README.md has the command for a range of longer ones. */
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
-import { CommandDriver } from './cluster/command-driver.ts';
-import { describeFailure, shortestFailure } from './failures.ts';
-import { drawSequence } from './model/draw-sequence.ts';
-import { runSequence } from './run-sequence.ts';
+import { CommandDriver } from '../sequences/cluster/command-driver.ts';
+import { describeFailure, shortestFailure } from '../sequences/failures.ts';
+import { drawSequence } from '../sequences/model/draw-sequence.ts';
+import { runSequence } from '../sequences/run-sequence.ts';
 
 const shrinkMs = 120_000;
+jest.setTimeout(900_000);
 
 // A change of the generator can give a seed other steps. If so, choose one that covers as much.
 test.each([
