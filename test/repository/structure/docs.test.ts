@@ -6,7 +6,7 @@ import { blocksOf, newFile, readRepositoryFile as read, repository } from '../do
 
 const files = listFiles(/./);
 const documents = files.filter((file) => file.endsWith('.md'));
-const generated = ['docs/reference/cli.md', 'pkg/apiserver/COVERAGE.md'];
+const generated = ['docs/reference/cli.md', 'docs/reference/api-coverage.md'];
 const handwritten = documents.filter((document) => !generated.includes(document));
 
 const exists = (file: string): boolean => existsSync(path.join(repository, file));

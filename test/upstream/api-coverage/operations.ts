@@ -68,8 +68,7 @@ const levelOfGroup: Readonly<Record<string, string>> = {
 function reasonOf(operation: Operation, status: number, text: string): string {
   const version = groupVersionOf(operation.path);
   const level = /v\d+(alpha|beta)\d+$/.exec(version)?.[1] ?? levelOfGroup[operation.path.split('/')[2] ?? ''];
-  if (level !== undefined) return `${level}: off in a real server too, unless --runtime-config turns it on`;
-  if (operation.path.startsWith('/logs'))
-    return "the machine's /var/log: off by default in a real server too (--enable-logs-handler); not built";
-  return `returns ${status}: ${text.trim().slice(0, 160)}`;
+  if (level !== undefined) return `Not served: ${level} APIs that upstream turns off by default`;
+  if (operation.path.startsWith('/logs')) return 'Not implemented, and off by default in upstream';
+  return `Responds with ${status}: ${text.trim().slice(0, 160)}`;
 }

@@ -5,54 +5,46 @@ export interface Probed {
   readonly verdict: Verdict;
 }
 
-interface Row {
-  readonly path: string;
-  readonly served: string[];
-  readonly refused: Map<string, string[]>;
+interface Entry {
+  readonly status: string;
+  /** An API version, or a method and a path. */
+  readonly name: string;
 }
 
-/** Renders the coverage report: a table of versions, then the served and missing methods of each path. */
+const servedStatus = 'Served';
+
+function statusText({ verdict }: Probed): string {
+  return verdict.served ? servedStatus : verdict.reason.replaceAll('|', '\\|');
+}
+
+/** Names an API version if all its operations have one status, and otherwise each operation that is not served. */
+function versionEntries(groupVersion: string, probed: readonly Probed[]): readonly Entry[] {
+  const statuses = [...new Set(probed.map(statusText))];
+  if (statuses.length === 1) return statuses.map((status) => ({ status, name: groupVersion }));
+  return probed
+    .filter(({ verdict }) => !verdict.served)
+    .map((refused) => ({ status: statusText(refused), name: `${refused.operation.method} ${refused.operation.path}` }));
+}
+
+/** Renders the page of the manual. It accounts for every operation that is not served. */
 export function coverageReport(probed: readonly Probed[], version: string): string {
-  const versions = groupBy(probed, ({ operation }) => groupVersionOf(operation.path));
-  const lines = [
-    '# What of the Kubernetes API is served',
-    '',
-    `Made by \`node test/upstream/api-coverage/run.ts\` from the OpenAPI document of a real ${version} server: each method of each path is requested from a running kube-apiserver. "Served" means that`,
-    'the server knows the operation, not that every detail of it is right: that is what `test/upstream/replay` measures.',
-    '',
-    '| group and version | operations | served |',
-    '|---|---|---|',
-    ...[...versions].map(
-      ([name, all]) => `| ${name} | ${all.length} | ${all.filter(({ verdict }) => verdict.served).length} |`,
-    ),
-    `| **all** | **${probed.length}** | **${probed.filter(({ verdict }) => verdict.served).length}** |`,
-    '',
-  ];
-  for (const [name, all] of versions)
-    lines.push(`## ${name}`, '', '| path | served | refused |', '|---|---|---|', ...rowsOf(all).map(rowText), '');
-  return `${lines.join('\n').trimEnd()}\n`;
-}
+  const byVersion = Map.groupBy(probed, ({ operation }) => groupVersionOf(operation.path));
+  const entries = [...byVersion].flatMap(([groupVersion, operations]) => versionEntries(groupVersion, operations));
+  const servedFirst = entries.toSorted((a, b) => Number(b.status === servedStatus) - Number(a.status === servedStatus));
+  const rows = [...Map.groupBy(servedFirst, ({ status }) => status)].map(
+    ([status, members]) => `| ${status} | ${members.map(({ name }) => `\`${name}\``).join(', ')} |`,
+  );
+  const servedCount = probed.filter(({ verdict }) => verdict.served).length;
+  return `# API coverage
 
-function rowsOf(all: readonly Probed[]): readonly Row[] {
-  return [...groupBy(all, ({ operation }) => operation.path)].map(([path, methods]) => {
-    const row: Row = { path, served: [], refused: new Map() };
-    for (const { operation, verdict } of methods) {
-      if (verdict.served) row.served.push(operation.method);
-      else row.refused.set(verdict.reason, [...(row.refused.get(verdict.reason) ?? []), operation.method]);
-    }
-    return row;
-  });
-}
+<!-- Generated. To update it, run: node test/upstream/api-coverage/run.ts -->
 
-function rowText({ path, served, refused }: Row): string {
-  const why = [...refused]
-    .map(([reason, methods]) => `${methods.join(' ')}: ${reason.replaceAll('|', '\\|')}`)
-    .join('; ');
-  return `| \`${path}\` | ${served.join(' ')} | ${why} |`;
-}
+Upstream's OpenAPI document of ${version} has ${probed.length} operations. With that version and default flags, the API server
+serves ${servedCount} of them: all that the table does not exclude. A served operation can still
+[behave differently](differences.md). See also the [other versions](versions.md).
 
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return groups;
+| Status | API versions and operations |
+|---|---|
+${rows.join('\n')}
+`;
 }

@@ -10,10 +10,10 @@ import { writeCredentials, type Credentials } from '../../support/control-plane/
 import { bodyOf, operationsOf, urlOf, verdictOf, type Operation, type PathFacts } from './operations.ts';
 import { coverageReport, type Probed } from './report.ts';
 
-/** Writes pkg/apiserver/COVERAGE.md. With --check, it fails if that file is out of date. */
+/** Writes docs/reference/api-coverage.md. With --check, it fails if that file is out of date. */
 
 const root = path.resolve(process.argv[1] ?? '', '../../../..');
-const page = path.join(root, 'pkg/apiserver/COVERAGE.md');
+const page = path.join(root, 'docs/reference/api-coverage.md');
 /** No probe should take long. Upstream rejects an invalid upgrade request immediately. */
 const answerMaxMs = 15_000;
 const atOnce = 8;

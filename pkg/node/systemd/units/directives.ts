@@ -1,4 +1,4 @@
-/** The directives that nodes support. ../README.md lists them. */
+/** The directives that nodes support. docs/reference/unit-files.md lists them. */
 import { parseUnitBoolean, parseTimeSpanMs } from './syntax.ts';
 
 /** Returns the value as the supervisor reads it, or undefined if it is invalid or not supported. */
