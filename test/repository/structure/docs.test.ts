@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { isTest, listFiles } from './source-tree.ts';
+import { singleNodeOptions } from '../../../cmd/single-node/options.ts';
 import { examples } from '../docs/examples.ts';
 import { blocksOf, newFile, readRepositoryFile as read, repository } from '../docs/code-blocks.ts';
 
@@ -157,6 +158,14 @@ test('each error that the troubleshooting guide quotes occurs in the source', ()
     return !sources.some((source) => pattern.test(source));
   });
   expect(outdated).toEqual([]);
+});
+
+test('the reference lists the flags of the node image', () => {
+  const internalFlags = ['api-port', 'control-port', 'control-socket', 'in-container', 'join', 'state', 'warm-up'];
+  const section = /^## Flags of the node image\n[^]*?^## /m.exec(read('docs/reference/clusters.md'))?.[0] ?? '';
+  const listedFlags = [...section.matchAll(/^\| `.*?` \|/gm)].flatMap(([cell]) => cell.match(/(?<=`--)[a-z-]+/g) ?? []);
+  const actualFlags = singleNodeOptions.rows.map(({ name }) => name);
+  expect([...listedFlags, ...internalFlags].toSorted()).toEqual(actualFlags.toSorted());
 });
 
 test('prose is wrapped at 120 columns', () => {
