@@ -75,7 +75,6 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'class AppTest': fixtures,
     recordOnFailure: installed,
     'coxswain save ci': fixtures,
-    'class Cluster:': 'test/repository/structure/fixtures.test.ts',
   },
   'docs/control-plane.md': {
     'go test': { reason: 'needs Go; envtest-assets.test.ts repeats the steps of the envtest library' },

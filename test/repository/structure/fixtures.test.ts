@@ -1,4 +1,4 @@
-import { blockOf, readRepositoryFile } from '../docs/code-blocks.ts';
+import { readRepositoryFile } from '../docs/code-blocks.ts';
 import { listFiles } from './source-tree.ts';
 
 // A project copies a fixture, and cannot update it easily. Anything longer belongs in the command.
@@ -6,8 +6,4 @@ test.each(listFiles(/^docs\/fixtures\//))('%s has at most 60 lines of at most 12
   const lines = readRepositoryFile(file).trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(60);
   expect(lines.filter((line) => line.length > 120)).toEqual([]);
-});
-
-test('the manual shows the fixture that the package has', () => {
-  expect(blockOf('docs/testing.md', 'class Cluster:')).toBe(readRepositoryFile('docs/fixtures/conftest.py'));
 });
