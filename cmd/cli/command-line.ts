@@ -2,6 +2,7 @@ import { type FlagSyntax as Syntax, isSpelled, scanFlags } from '../../pkg/base/
 import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.ts';
 import type { FlagSyntax } from '../../pkg/cluster/model/settings/setting.ts';
 import { otherToolsHint } from './other-tools.ts';
+import { choiceOf, withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 
 export type NameKind = 'cluster' | 'node' | 'service' | 'checkpoint';
 
@@ -54,6 +55,11 @@ export class CommandLine {
   boolean(name: string): boolean | undefined {
     const text = this.text(name);
     return text === undefined ? undefined : text === 'true';
+  }
+  /** Throws an OptionError for another value. */
+  choice<T extends string>(name: string, choices: readonly T[]): T | undefined {
+    const text = this.text(name);
+    return text === undefined ? undefined : withSource(`--${name}`, () => choiceOf(text, choices));
   }
 }
 

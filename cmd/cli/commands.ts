@@ -67,6 +67,7 @@ const forceDeletion = {
   description: 'Do not wait for pods to exit, even if the cluster has a writable mount.',
 };
 const byName = { usage: '[NAME]', completes: 'cluster', argumentsMax: 1 } as const;
+const byNode = { usage: 'NODE', completes: 'node', argumentsMax: 1 } as const;
 const [clusters, working, installation] = ['Manage clusters', 'Work with a cluster', 'This installation'];
 
 const images = 'Manage images';
@@ -304,17 +305,13 @@ export const commands = {
     group: working,
     summary: 'Disconnect a node from the network',
     details: 'Its processes keep running.',
-    usage: 'NODE',
-    completes: 'node',
-    argumentsMax: 1,
+    ...byNode,
     flags: selection,
   },
   connect: {
     group: working,
     summary: 'Reconnect a disconnected node',
-    usage: 'NODE',
-    completes: 'node',
-    argumentsMax: 1,
+    ...byNode,
     flags: selection,
   },
   tunnel: {

@@ -5,13 +5,12 @@ import { aborted } from '../../pkg/base/signals.ts';
 import { ClusterError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
 import { kubeconfigOf } from '../../pkg/cluster/model/state/layout.ts';
 import type { CommandLine } from './command-line.ts';
-import { outputFormat } from './inspection.ts';
 import { onInterruption } from './interruption.ts';
 import { Session } from './session.ts';
 import { Clusters } from '../../pkg/cluster/clusters.ts';
 import { createCluster } from '../../pkg/cluster/create.ts';
 import { temporaryClusterName } from '../../pkg/cluster/temporary/temporary-name.ts';
-import { frontEndOf, readRequest } from './create.ts';
+import { readRequest } from './create.ts';
 import { reportPrivilegedPorts, reportReady } from './reports.ts';
 import { givenCluster } from './select-cluster.ts';
 
@@ -56,7 +55,7 @@ function readyLine(name: string, kubeconfig: string, format: 'json' | 'kubeconfi
 
 export async function createTemporary(line: CommandLine): Promise<void> {
   rejectConflicts(line);
-  const format = outputFormat(line, ['json', 'kubeconfig']);
+  const format = line.choice('output', ['json', 'kubeconfig']);
   // The parent reads the standard output.
   const session = new Session('stderr');
   // Parallel test files share their config file and their environment, so the name comes from neither.
@@ -67,11 +66,9 @@ export async function createTemporary(line: CommandLine): Promise<void> {
 
   const keepCluster = async (signal: AbortSignal): Promise<void> => {
     const clusters = new Clusters({ ...session.host(), signal });
-    const cluster = await createCluster(clusters, { ...request, temporary: true }, frontEndOf(session)).catch(
-      (err: unknown) => {
-        throw signal.aborted && !(err instanceof OptionError) ? endedEarlyError() : err;
-      },
-    );
+    const cluster = await createCluster(clusters, { ...request, temporary: true }, session).catch((err: unknown) => {
+      throw signal.aborted && !(err instanceof OptionError) ? endedEarlyError() : err;
+    });
     reportReady(session, location, cluster);
     await reportPrivilegedPorts(cluster);
     process.stdout.write(`${readyLine(name, kubeconfigOf(stateDirectory), format)}\n`);

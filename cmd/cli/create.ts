@@ -3,14 +3,7 @@ import { advice, coxswain } from '../../pkg/base/advice.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { readConfigFile } from '../../pkg/cluster/model/settings/config-file.ts';
 import { presetNames, profiles } from '../../pkg/cluster/model/settings/profiles.ts';
-import { choiceOf, withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
-import {
-  createCluster,
-  forkCluster,
-  type CreatedCluster,
-  type CreateRequest,
-  type FrontEnd,
-} from '../../pkg/cluster/create.ts';
+import { createCluster, forkCluster, type CreatedCluster, type CreateRequest } from '../../pkg/cluster/create.ts';
 import { hasRecord } from '../../pkg/cluster/model/state/cluster-record.ts';
 import { defaultName } from '../../pkg/cluster/directories.ts';
 import { NoDriverError } from '../../pkg/cluster/drivers/drivers.ts';
@@ -24,10 +17,6 @@ import { givenCluster, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { pathFlag, specOfFlags } from './spec-of-flags.ts';
 
-export function frontEndOf(session: Session): FrontEnd {
-  return { warn: session.warn };
-}
-
 /** Merges the flags into the config file. `chooseCluster` gets the name in that file. */
 export function readRequest(
   line: CommandLine,
@@ -36,7 +25,6 @@ export function readRequest(
 ): CreateRequest {
   const file = line.text('config');
   const from = pathFlag(line, 'from');
-  const preset = line.text('preset');
   const options = { isRestored: from !== undefined, hasVersion: line.text('kubernetes-version') !== undefined };
   const config = file === undefined ? undefined : readConfigFile(file, options);
   const spec = specOfFlags(line, process.cwd(), config?.spec);
@@ -46,10 +34,11 @@ export function readRequest(
   const cluster = chooseCluster(config?.name);
   // "coxswain delete cluster" means the default cluster, as it does for kind.
   if (/^clusters?$/.test(cluster)) throw new OptionError(`"${cluster}" is reserved; choose another cluster name`);
+  const preset = line.choice('preset', presetNames);
   return {
     cluster,
     spec,
-    profile: preset === undefined ? undefined : profiles[withSource('--preset', () => choiceOf(preset, presetNames))],
+    profile: preset && profiles[preset],
     from: from ?? config?.from,
     kubeconfig: pathFlag(line, 'kubeconfig') ?? config?.kubeconfig,
     directories: config?.directories,
@@ -78,7 +67,7 @@ export async function createAndReport(session: Session, request: CreateRequest, 
   const location = clusters.locate(request.cluster);
   session.select(location);
   const start = async (): Promise<CreatedCluster> => {
-    const cluster = await createCluster(clusters, request, frontEndOf(session));
+    const cluster = await createCluster(clusters, request, session);
     await hooks.whenCreated?.();
     return cluster;
   };
@@ -118,7 +107,7 @@ export async function fork(line: CommandLine, session: Session): Promise<void> {
   const request = readRequest(line, session, () => target);
   const { cluster: source, clusters } = selectCluster(line, session, line.args.at(-2));
   const location = clusters.locate(target);
-  const frontEnd = { ...frontEndOf(session), onBegin: (): void => session.select(location) };
+  const frontEnd = { warn: session.warn, onBegin: (): void => session.select(location) };
   const start = (): Promise<CreatedCluster> => forkCluster(clusters, source, request, frontEnd);
   await starting(session, location, start, async () => reportAccess(session, location, request));
 }

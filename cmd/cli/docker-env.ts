@@ -6,12 +6,12 @@ import { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { Progress } from '../../pkg/cluster/model/contracts/progress.ts';
 import { findExecutables } from '../../pkg/cluster/host/find-executable.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
-import { choiceOf, withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
-import { activatingVariables, assignment, envShells, restoringVariables, type Variables } from './docker-variables.ts';
+import { activatingVariables, assignment, envShells, restoringVariables } from './docker-variables.ts';
 import { isOwnScript } from './kind/install.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action, Session } from './session.ts';
+import type { Environment } from '../../pkg/cluster/host/host-user.ts';
 
 /** Returns a PATH in which `docker build` uses BuildKit. The script of `kind --install --docker` keeps its place. */
 async function pathWithClient(searchPath: string, clientDirectory: string, socket: string): Promise<string> {
@@ -32,7 +32,7 @@ async function pathWithClient(searchPath: string, clientDirectory: string, socke
   return [...directories, clientDirectory].join(path.delimiter);
 }
 
-async function engineVariables(line: CommandLine, session: Session): Promise<Variables> {
+async function engineVariables(line: CommandLine, session: Session): Promise<Environment> {
   const { cluster, host } = selectCluster(line, session, line.args[0]);
   const cacheBytesMax = buildCacheLimit(host.env);
   const progress = new Progress((text) => process.stderr.write(session.format(text)), undefined, process.stderr.isTTY);
@@ -47,7 +47,7 @@ async function engineVariables(line: CommandLine, session: Session): Promise<Var
 
 export const dockerEnv: Action = async (line, session) => {
   const userShell = path.basename(process.env['SHELL'] ?? '') === 'fish' ? 'fish' : 'bash';
-  const shell = withSource('--shell', () => choiceOf(line.text('shell') ?? userShell, envShells));
+  const shell = line.choice('shell', envShells) ?? userShell;
   // A shell runs the output.
   session.printsToStandardError = true;
   const variables =

@@ -1,10 +1,8 @@
-/** The variables that `coxswain docker-env` sets and restores. */
+/** The variables that `coxswain docker-env` sets and restores. One without a value is unset. */
 import path from 'node:path';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
 import { BuildCache, cacheParts } from '../../pkg/cluster/builder/build-cache.ts';
-
-/** A variable without a value is unset. */
-export type Variables = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../../pkg/cluster/host/host-user.ts';
 
 export const envShells = ['bash', 'zsh', 'sh', 'fish', 'none'] as const;
 
@@ -14,7 +12,7 @@ const engineSelectors = ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_TLS_VERIFY', '
 const savedVariable = 'COXSWAIN_SAVED_DOCKER_ENV';
 
 /** Returns the changes that point clients at a socket. */
-export function activatingVariables(env: Variables, socket: string): Variables {
+export function activatingVariables(env: Environment, socket: string): Environment {
   const saved = new URLSearchParams();
   const changes: Record<string, string | undefined> = {};
   for (const name of engineSelectors) {
@@ -28,7 +26,7 @@ export function activatingVariables(env: Variables, socket: string): Variables {
 }
 
 /** Returns the changes that undo those of `coxswain docker-env`. They need no cluster, which may be gone. */
-export function restoringVariables(env: Variables): Variables {
+export function restoringVariables(env: Environment): Environment {
   const saved = env[savedVariable];
   if (saved === undefined) {
     return {};

@@ -6,14 +6,9 @@ import { commands } from './commands.ts';
 
 const width = 100;
 
-/** Wraps text, indenting every line but the first by `indent` spaces. */
-export function wrapped(text: string, indent: number, columns = width): string {
-  return wrapText(text, indent, columns);
-}
-
 export function twoColumns(rows: readonly (readonly [string, string])[], left = 0): string {
   const indent = Math.max(left, ...rows.map(([first]) => first.length)) + 4;
-  return rows.map(([first, second]) => `${`  ${first}`.padEnd(indent)}${wrapped(second, indent)}\n`).join('');
+  return rows.map(([first, second]) => `${`  ${first}`.padEnd(indent)}${wrapText(second, indent, width)}\n`).join('');
 }
 
 export function flagSyntax({ name, short, value, bare }: FlagRow): string {
@@ -52,7 +47,7 @@ export function commandHelp(name: string, command: CommandRow, showsAll = false)
   const common = visibleFlags(command).filter((flag) => isCommon(command, flag));
   const others = otherFlags(command);
   const parts = [
-    `${wrapped(`${command.summary}. ${command.details ?? ''}`.trim(), 0)}\n`,
+    `${wrapText(`${command.summary}. ${command.details ?? ''}`.trim(), 0, width)}\n`,
     `Usage: ${usageLine(name, command)}\n`,
   ];
   if (common.length > 0) parts.push(`Flags:\n${flagsHelp(common)}`);
@@ -95,9 +90,9 @@ export function fullOverview(): string {
     title,
     ...groups,
     `Tools:\n${twoColumns(Object.entries(tools), nameWidth)}`,
-    `Components:\n  ${wrapped(Object.keys(components).join(', '), 2)}\n`,
+    `Components:\n  ${wrapText(Object.keys(components).join(', '), 2, width)}\n`,
     `Other flags of create:\n${flagsHelp(otherFlags(commands.create))}`,
-    `${wrapped(`NAME can also be the path of a state directory. ${selectionRule}`, 0)}\n`,
+    `${wrapText(`NAME can also be the path of a state directory. ${selectionRule}`, 0, width)}\n`,
     'Run "coxswain COMMAND --help" for the flags of a command.\n',
   ].join('\n');
 }

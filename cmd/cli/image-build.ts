@@ -10,7 +10,6 @@ import { readBuildRequest, type BuildFlags } from '../../pkg/cluster/builder/bui
 import { Progress } from '../../pkg/cluster/model/contracts/progress.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import { LocalCluster } from '../../pkg/cluster/cluster.ts';
-import { choiceOf, withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import type { CommandLine, CommandRow, FlagRow } from './command-line.ts';
 import { selection } from './shared-flags.ts';
 import { selectCluster } from './select-cluster.ts';
@@ -135,7 +134,7 @@ const heldCharactersMax = 2 ** 20;
 
 export const buildImage: Action = async (line, session) => {
   const options = buildFlagsOf(line);
-  const mode = withSource('--progress', () => choiceOf(line.text('progress') ?? 'auto', progressModes));
+  const mode = line.choice('progress', progressModes) ?? 'auto';
   const printsId = line.boolean('quiet') === true;
   const isQuiet = printsId || mode === 'quiet' || mode === 'none';
   const { cluster, host } = selectCluster(line, session);

@@ -7,7 +7,6 @@ import type { ListedImage } from '../../pkg/cluster/images/list-images.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import { formatBytes } from '../../pkg/cluster/images/oci/oci.ts';
 import type { CommandLine } from './command-line.ts';
-import { outputFormat } from './inspection.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 
@@ -37,7 +36,7 @@ function imageTable(images: readonly ListedImage[], allImages: readonly ListedIm
 }
 
 export async function listImages(line: CommandLine, session: Session): Promise<void> {
-  const format = outputFormat(line, ['json', 'name']);
+  const format = line.choice('output', ['json', 'name']);
   // Another command may keep this one waiting, and that message must not get into the list.
   session.printsToStandardError = true;
   const allImages = await selectCluster(line, session).cluster.service.listImages();

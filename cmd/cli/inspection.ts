@@ -12,8 +12,7 @@ import { provideConnectionFile } from '../../pkg/cluster/host/connection.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
 import { logSources } from '../../pkg/cluster/operations/log-sources.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
-import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/model/settings/spec-values.ts';
-import type { ClusterNode } from '../../pkg/cluster/model/contracts/node.ts';
+import { hostPathOf } from '../../pkg/cluster/model/settings/spec-values.ts';
 import { ClusterError } from '../../pkg/cluster/model/contracts/cluster-error.ts';
 import type { CommandLine } from './command-line.ts';
 import { openBrowser } from './open-browser.ts';
@@ -23,17 +22,7 @@ import { kindNameOf } from '../../pkg/cluster/model/contracts/topology.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import { contextNames } from '../../pkg/cluster/contexts/cluster-context.ts';
 import { isPath } from '../../pkg/cluster/directories.ts';
-
-export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
-  const text = line.text('output');
-  return text === undefined ? undefined : withSource('--output', () => choiceOf(text, formats));
-}
-
-function table(rows: readonly (readonly string[])[]): string {
-  const padded = (cell: string, column: number): string =>
-    cell.padEnd(Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) => `${row.map(padded).join('   ').trimEnd()}\n`).join('');
-}
+import { paddedColumns } from '../../pkg/base/padded-columns.ts';
 
 /** A directory is written so that commands do not take it for a name. */
 function listedName(name: string): string {
@@ -43,7 +32,7 @@ function listedName(name: string): string {
 }
 
 export async function list(line: CommandLine, session: Session): Promise<void> {
-  const format = outputFormat(line, ['json', 'name']);
+  const format = line.choice('output', ['json', 'name']);
   const clusters = session.clusters();
   if (format === 'name') return clusters.names().forEach((name) => session.write(`${name}\n`));
   const summaries = await clusters.list();
@@ -51,15 +40,17 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
   if (format === 'json') return session.write(`${JSON.stringify(withText, undefined, 2)}\n`);
   if (summaries.length === 0) {
     process.stderr.write(session.format(advice`No clusters found. Run ${coxswain('create')} to create one.\n`));
+    return;
   }
-  if (summaries.length === 0) return;
   const rows = summaries.map(
     ({ name, status, nodes, nodesUp, kubernetesVersion = '-', upgradingTo, driver = '-', server = '-' }) => [
       ...[listedName(name), status, nodes === undefined ? '-' : `${nodesUp}/${nodes}`, driver, server],
       upgradingTo === undefined ? kubernetesVersion : `${kubernetesVersion} -> ${upgradingTo}`,
     ],
   );
-  session.write(table([['NAME', 'STATUS', 'NODES', 'DRIVER', 'API SERVER', 'VERSION'], ...rows]));
+  session.write(
+    paddedColumns([['NAME', 'STATUS', 'NODES', 'DRIVER', 'API SERVER', 'VERSION'], ...rows], { widthMin: 0 }),
+  );
   for (const { name, error } of summaries) if (error !== undefined) session.warn(advice`${name}: ${error}`);
 }
 
@@ -88,16 +79,7 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
       `"${name}" is not a node name such as w1-k8s or kind-worker; use --name to select a cluster, and -- before a command`,
     );
   const node = runningNode(await clusterOfNode(line, session, name).status(), name);
-  if (node.shell !== undefined) process.exitCode = await node.shell(line.passed);
-  else if (line.passed.length > 0) await runWithoutInput(node, line.passed, session);
-  else throw new OptionError('this driver has no interactive shell; specify a command');
-}
-
-async function runWithoutInput(node: ClusterNode, command: readonly string[], session: Session): Promise<void> {
-  const { code, stdout, stderr } = await node.exec(command);
-  session.write(stdout);
-  process.stderr.write(stderr);
-  process.exitCode = code;
+  process.exitCode = await node.shell(line.passed);
 }
 
 export async function logs(line: CommandLine, session: Session): Promise<void> {

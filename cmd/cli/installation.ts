@@ -4,13 +4,11 @@ import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
 import { type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
-import { outputFormat } from './inspection.ts';
 import type { Session } from './session.ts';
-import { parseDriver } from '../../pkg/cluster/model/contracts/driver-features.ts';
+import { driverNames } from '../../pkg/cluster/model/contracts/driver-features.ts';
 import { automaticDrivers, bestDriver, checkDriverAndLimits, driverTitle } from '../../pkg/cluster/drivers/drivers.ts';
 import { coxswainVersion } from '../../pkg/base/coxswain-version.ts';
 import { pruneSharedTrees, pruneUserCache } from '../../pkg/cluster/rootfs/shared-cache.ts';
@@ -19,7 +17,7 @@ export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
   const parts = { coxswain: coxswainVersion, kubernetes: defaultGitVersion, node: process.version, platform };
   session.print(
-    outputFormat(line, ['json']) === 'json'
+    line.choice('output', ['json']) === 'json'
       ? JSON.stringify(parts, undefined, 2)
       : `coxswain ${coxswainVersion} (Kubernetes ${defaultGitVersion}, Node.js ${process.version}, ${platform})`,
   );
@@ -30,8 +28,9 @@ function checkLines({ name, status, detail, fix }: HostCheck): string {
 }
 
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
-  const [requested, format] = [line.text('driver'), outputFormat(line, ['json'])];
-  const names = requested === undefined ? automaticDrivers : [withSource('--driver', () => parseDriver(requested))];
+  const format = line.choice('output', ['json']);
+  const requested = line.choice('driver', driverNames);
+  const names = requested === undefined ? automaticDrivers : [requested];
   const drivers = await Promise.all(
     names.map(async (name) => ({ name, checks: await checkDriverAndLimits(name, clustersDirectory(process.env)) })),
   );

@@ -9,12 +9,13 @@ import { envtestAssetsOptions } from '../envtest-assets/options.ts';
 import { playgroundOptions } from '../playground/options.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
-import { flagDescription, flagSyntax, selectionRule, visibleFlags, wrapped } from './help.ts';
+import { flagDescription, flagSyntax, selectionRule, visibleFlags } from './help.ts';
 import { kindCommands } from './kind/commands.ts';
+import { wrapText } from '../../pkg/base/wrap-text.ts';
 
 /** Formats quoted commands as code. */
 const markdown = (description: string): string => description.replace(/"([^"]+)"/g, '`$1`');
-const paragraph = (description: string): string => wrapped(markdown(description), 0, 120);
+const paragraph = (description: string): string => wrapText(markdown(description), 0, 120);
 const codeList = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 
 /** Only the page about versions names the default one, so that the references stay correct when it changes. */

@@ -1,8 +1,7 @@
 /** Translates the words that name a cluster. pkg/cluster/select.ts has the rule. */
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { parseDriver, type DriverName } from '../../pkg/cluster/model/contracts/driver-features.ts';
-import { withSource } from '../../pkg/cluster/model/settings/spec-values.ts';
+import { type DriverName, driverNames } from '../../pkg/cluster/model/contracts/driver-features.ts';
 import type { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import type { Clusters } from '../../pkg/cluster/clusters.ts';
 import { clusterTitle, isPath, type ClusterLocation } from '../../pkg/cluster/directories.ts';
@@ -43,11 +42,9 @@ export function givenCluster(line: CommandLine, argument: string | undefined): s
 
 /** Returns the value of the hidden flag --driver, which goes with --state-dir. */
 export function givenDriver(line: CommandLine): DriverName | undefined {
-  const driver = line.text('driver');
-  if (driver === undefined) return undefined;
-  if (line.text('state-dir') === undefined)
+  if (line.text('driver') !== undefined && line.text('state-dir') === undefined)
     throw new OptionError('--driver: the driver of an existing cluster cannot be changed');
-  return withSource('--driver', () => parseDriver(driver));
+  return line.choice('driver', driverNames);
 }
 
 /** Whether an argument that can also be a file means a cluster. */

@@ -18,9 +18,9 @@ export function settingFlags(
   isWanted: (row: SettingRow) => boolean = () => true,
 ): readonly FlagRow[] {
   return settingRows.filter(isWanted).flatMap((row) => {
-    const { flag, short, hidden, type, description, changeDescription = description } = row;
+    const { flag, short, type, description, changeDescription = description } = row;
     const text = cluster === 'new' ? description + defaultSentence(row) : changeDescription;
-    return flag === false ? [] : [{ ...type.syntax, name: flag, short, hidden, description: text }];
+    return flag === false ? [] : [{ ...type.syntax, name: flag, short, description: text }];
   });
 }
 

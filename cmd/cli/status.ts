@@ -6,7 +6,6 @@ import { statusText } from '../../pkg/cluster/operations/print-status.ts';
 import { publishedPorts, publishedUrl } from '../../pkg/cluster/operations/published-ports.ts';
 import { powerState, readStatus, type StatusReport } from '../../pkg/cluster/operations/read-status.ts';
 import type { CommandLine } from './command-line.ts';
-import { outputFormat } from './inspection.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 
@@ -26,7 +25,7 @@ function statusJson({ spec, kubeconfigFile }: LocalCluster, report: StatusReport
 }
 
 export async function status(line: CommandLine, session: Session): Promise<void> {
-  const format = outputFormat(line, ['json']);
+  const format = line.choice('output', ['json']);
   const { cluster } = selectCluster(line, session, line.args[0]);
   const report = await readStatus(cluster);
   if (format === 'json') session.write(`${JSON.stringify(statusJson(cluster, report, session), undefined, 2)}\n`);

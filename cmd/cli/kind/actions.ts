@@ -41,11 +41,11 @@ const output = (line: string): void => void process.stdout.write(`${line}\n`);
 const givenName = (line: CommandLine): string | undefined =>
   line.text('name') ?? (process.env['KIND_CLUSTER_NAME'] || undefined);
 const nameOf = (line: CommandLine): string => givenName(line) ?? 'kind';
-const fileOf = (line: CommandLine): string | undefined =>
-  line
-    .all('kubeconfig')
-    ?.map((file) => path.resolve(file))
-    .at(-1);
+
+function fileOf(line: CommandLine, flag: string): string | undefined {
+  const file = line.text(flag);
+  return file && path.resolve(file);
+}
 
 function existing(line: CommandLine, session: Session): { readonly clusters: Clusters; readonly name: string } {
   const [{ clusters, names }, name] = [kindClusters(session), nameOf(line)];
@@ -76,10 +76,7 @@ async function connectContainers(name: string, session: Session): Promise<void> 
 async function createCluster(line: CommandLine, session: Session): Promise<void> {
   const file = line.text('config');
   const wait = line.text('wait');
-  const from = line
-    .all('from')
-    ?.map((each) => path.resolve(each))
-    .at(-1);
+  const from = fileOf(line, 'from');
   const options = { image: line.text('image'), isRestored: from !== undefined };
   if (wait !== undefined && typeof readDuration(wait) !== 'bigint')
     throw new OptionError(`--wait: "${wait}" is not a duration such as 60s`);
@@ -103,7 +100,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
     from,
     profile: profiles.kind,
     directories: config.directories,
-    kubeconfig: fileOf(line),
+    kubeconfig: fileOf(line, 'kubeconfig'),
     retain: line.boolean('retain'),
   };
   await createAndReport(session, request, { whenCreated: () => connectContainers(name, session) });
@@ -114,7 +111,7 @@ async function deleteNamed(wanted: readonly string[], line: CommandLine, session
   for (const name of wanted) {
     session.selector = { name };
     session.print(`Deleting cluster "${name}" ...`);
-    if (names.includes(name)) await clusters.delete(name, { kubeconfig: fileOf(line), podsMsMax });
+    if (names.includes(name)) await clusters.delete(name, { kubeconfig: fileOf(line, 'kubeconfig'), podsMsMax });
     else if (clusters.names().includes(name))
       session.warn(
         advice`keeping the cluster "${name}", which kind did not create; ${aboutCluster({ name }, coxswain('delete'))} deletes it`,
@@ -184,7 +181,7 @@ export const kindActions: Readonly<Record<KindCommand, Action>> = {
   },
   'export kubeconfig': async (line, session) => {
     const { clusters, name } = existing(line, session);
-    await clusters.mergeKubeconfig(name, fileOf(line), await internalServer(line, name, session));
+    await clusters.mergeKubeconfig(name, fileOf(line, 'kubeconfig'), await internalServer(line, name, session));
     session.print(`Set kubectl context to "kind-${name}"`);
   },
   'export logs': (line, session) => {

@@ -29,6 +29,9 @@ export class FakeNode implements ClusterNode {
     // A real command exits some time after it has printed a line.
     return new Promise((resolve) => void setImmediate(resolve, result));
   }
+  async shell(command: readonly string[] = []): Promise<number> {
+    return (await this.exec(command)).code;
+  }
   writeFile(file: string, content: string): Promise<void> {
     this.files.set(file, content);
     return Promise.resolve();

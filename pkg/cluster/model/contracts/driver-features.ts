@@ -56,12 +56,6 @@ export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
   },
 };
 
-export function parseDriver(name: string): DriverName {
-  const driver = driverNames.find((known) => known === name);
-  if (driver === undefined) throw new OptionError(`must be one of ${driverNames.join(', ')}, not "${name}"`);
-  return driver;
-}
-
 /** `others` are the drivers that support the flag or command. */
 export function unsupportedError(what: Advice, driver: DriverName, others: readonly DriverName[]): OptionError {
   const flags = joinAdvice(

@@ -47,7 +47,7 @@ export interface ClusterNode {
   /**
    * Runs a command, or an interactive shell, attached to the standard streams of this process. Returns its exit code.
    */
-  shell?(command?: readonly string[]): Promise<number>;
+  shell(command?: readonly string[]): Promise<number>;
   /** Writes a text file on the node. */
   writeFile(path: string, content: string, mode?: number): Promise<void>;
   /** Reads a text file on the node. */

@@ -36,7 +36,6 @@ export interface Setting<Value = unknown, Field = unknown, Name extends string |
   /** The flag of `coxswain create`, without its dashes. */
   readonly flag: string | false;
   readonly short?: string;
-  readonly hidden?: true;
   /** The field of a config file, and the option of `startCluster()`, if that is not the setting's key. */
   readonly field?: Name;
   readonly type: SettingType<Value, Field>;

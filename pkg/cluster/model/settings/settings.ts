@@ -5,7 +5,7 @@
 import { defaultKubernetesVersion, kubernetesVersions } from '../../../base/kubernetes-version.ts';
 import { defaultServiceCidr } from '../config/address-ranges.ts';
 import type { ComponentVolume, KubeadmPatch } from '../config/component-settings.ts';
-import { driverNames, parseDriver } from '../contracts/driver-features.ts';
+import { driverNames } from '../contracts/driver-features.ts';
 import { allClusters } from '../contracts/internal-server.ts';
 import { podNetworkCidr } from '../contracts/topology.ts';
 import * as types from './setting-types.ts';
@@ -214,7 +214,7 @@ export const settings = {
   driver: setting({
     ...ofHost,
     flag: 'driver',
-    type: oneOf(driverNames, parseDriver),
+    type: oneOf(driverNames),
     default: { computed: 'the first that works, preferring one that can run containers as any user' },
     description: 'Run nodes with the namespaces, docker or vagrant driver.',
     drivers: driverNames,
