@@ -12,7 +12,7 @@ import { usableSocketPath } from '../../host/usable-socket-path.ts';
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { forwarderFiles } from '../../model/state/layout.ts';
 import { Multiplexer } from './multiplexer.ts';
-import { RelayClient } from './relay.ts';
+import { RelayClient, spliceOrDestroy } from './relay.ts';
 
 function relaySocket(stateDirectory: string): Promise<string> {
   if (process.platform === 'win32') {
@@ -30,12 +30,8 @@ export function serveBuildRelay(
   link: Duplex,
   connectToEngine: (hasOwnContext: boolean) => Promise<Duplex>,
 ): Promise<void> {
-  return new Multiplexer(link, (stream, request) => {
-    connectToEngine(request === ownContext).then(
-      (engine) => splice(engine, stream),
-      () => stream.destroy(),
-    );
-  }).closed;
+  return new Multiplexer(link, (stream, request) => spliceOrDestroy(stream, connectToEngine(request === ownContext)))
+    .closed;
 }
 
 /** Runs on the host until `signal` aborts. The first client starts the relay. */

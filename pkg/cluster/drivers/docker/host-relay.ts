@@ -6,11 +6,10 @@ import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { onAbort } from '../../../base/signals.ts';
-import { splice } from '../../../base/splice.ts';
 import { loopbackAddresses } from '../../network/forwarding/forward-loopback.ts';
 import { Multiplexer } from './multiplexer.ts';
 import type { Target } from '../../network/forwarding/forward-plan.ts';
-import { relayStream } from './relay.ts';
+import { relayStream, spliceOrDestroy } from './relay.ts';
 
 const restartMs = 1_000;
 
@@ -99,13 +98,7 @@ export class HostRelay {
 
   #serveCluster(stream: Duplex, name: string): void {
     const { connectToCluster } = this.#options;
-    if (connectToCluster === undefined || !this.#offer.clusters.includes(name)) {
-      stream.destroy();
-      return;
-    }
-    connectToCluster(name).then(
-      (server) => splice(server, stream),
-      () => stream.destroy(),
-    );
+    if (connectToCluster === undefined || !this.#offer.clusters.includes(name)) stream.destroy();
+    else spliceOrDestroy(stream, connectToCluster(name));
   }
 }

@@ -39,6 +39,14 @@ function onDatagram(stream: Duplex, receive: (data: Buffer) => void): void {
   });
 }
 
+/** Joins a stream to a connection once that is open. */
+export function spliceOrDestroy(stream: Duplex, connection: Promise<Duplex>): void {
+  connection.then(
+    (target) => splice(target, stream),
+    () => stream.destroy(),
+  );
+}
+
 /** Connects a stream to those of its targets that `allows` accepts. */
 export function relayStream(stream: Duplex, request: string, allows: (target: Target) => boolean = () => true): void {
   const { protocol, targets: requested } = JSON.parse(request) as RelayRequest;
@@ -52,10 +60,7 @@ export function relayStream(stream: Duplex, request: string, allows: (target: Ta
     stream.on('close', () => flow.close());
     return;
   }
-  connectFirst(targets).then(
-    (socket) => splice(socket, stream),
-    () => stream.destroy(),
-  );
+  spliceOrDestroy(stream, connectFirst(targets));
 }
 
 /** Connects the streams of `link` to their targets. Resolves when the link ends. */

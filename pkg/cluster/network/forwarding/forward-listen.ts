@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { closeSync, existsSync } from 'node:fs';
-import { createServer, type Server } from 'node:net';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import path from 'node:path';
 
 /** The inherited descriptor of the host's network namespace. */
@@ -18,7 +18,7 @@ export interface PortRequest {
   /** Ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
   /** Default: 127.0.0.1. */
-  readonly address?: string;
+  readonly address?: string | undefined;
 }
 
 export async function openPort(
@@ -63,21 +63,30 @@ export function servePorts(inherited: number, [program = '', ...args]: readonly 
   });
 }
 
+/** Opens the first candidate that is available. */
+export async function openFirst(
+  { protocol, candidates, address }: PortRequest,
+  open = openPort,
+): Promise<HostListener | undefined> {
+  for (const port of candidates) {
+    const server = await open(protocol, port, address).catch(() => undefined);
+    if (server !== undefined) return { server, port: (server.address() as AddressInfo).port };
+  }
+  return undefined;
+}
+
 async function sendPorts(requests: readonly string[], to: Partial<Pick<ChildProcess, 'send'>>): Promise<void> {
   for (const [index, request] of requests.entries()) {
-    const [list = '', protocol = 'TCP', host = '127.0.0.1'] = request.split('/');
-    for (const candidate of list.split(',').map(Number)) {
-      const socket = await openPort(protocol === 'UDP' ? 'UDP' : 'TCP', candidate, host).catch(() => undefined);
-      const address = socket?.address();
-      if (socket === undefined || address === null || typeof address !== 'object') continue;
-      const message: Opened = { index, port: address.port };
-      await new Promise<void>((resolve, reject) => {
-        to.send?.(message, socket as Server, {}, (err) => (err === null ? resolve() : reject(err)));
-      });
-      // The parent has its own copy, and this one would keep the process alive.
-      socket.close();
-      break;
-    }
+    const [list = '', protocol, address] = request.split('/');
+    const candidates = list.split(',').map(Number);
+    const listener = await openFirst({ protocol: protocol === 'UDP' ? 'UDP' : 'TCP', candidates, address });
+    if (listener === undefined) continue;
+    const message: Opened = { index, port: listener.port };
+    await new Promise<void>((resolve, reject) => {
+      to.send?.(message, listener.server as Server, {}, (err) => (err === null ? resolve() : reject(err)));
+    });
+    // The parent has its own copy, and this one would keep the process alive.
+    listener.server.close();
   }
 }
 
@@ -87,18 +96,20 @@ export interface HostListener {
   readonly server: Server | Socket;
 }
 
-/** The result is undefined for a request whose candidates are all taken. */
-export type OpenPorts = (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+/** Has undefined for a request whose candidates are all taken. */
+export type HostListeners = readonly (HostListener | undefined)[];
+
+export type OpenPorts = (requests: readonly PortRequest[]) => Promise<HostListeners>;
 
 function requestText({ protocol, candidates, address }: PortRequest): string {
   return `${candidates.join(',')}/${protocol}${address === undefined ? '' : `/${address}`}`;
 }
 
 /** Responses carry no ID, so requests are sent one at a time. */
-let lastRequest: Promise<readonly (HostListener | undefined)[]> = Promise.resolve([]);
+let lastRequest: Promise<HostListeners> = Promise.resolve([]);
 
 /** The client of `servePorts`. */
-function requestFromParent(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+function requestFromParent(requests: readonly PortRequest[]): Promise<HostListeners> {
   const opened = requests.map((): HostListener | undefined => undefined);
   return new Promise((resolve) => {
     const receive = (message: unknown, handle: unknown): void => {
@@ -115,11 +126,8 @@ function requestFromParent(requests: readonly PortRequest[]): Promise<readonly (
   });
 }
 
-/**
- * Opens ports on the host from inside the sandbox, through a short-lived process. The result is undefined
- * for a request whose candidates are all taken.
- */
-export function openHostPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+/** Opens ports on the host from inside the sandbox, through a short-lived process. */
+export function openHostPorts(requests: readonly PortRequest[]): Promise<HostListeners> {
   if (process.send !== undefined) return (lastRequest = lastRequest.then(() => requestFromParent(requests)));
   const inherited = Array.from({ length: hostNetworkFd - 3 }, () => 'ignore' as const);
   return openPortsThrough(['nsenter', `--net=/proc/self/fd/${hostNetworkFd}`], requests, [...inherited, hostNetworkFd]);
@@ -130,7 +138,7 @@ export async function openPortsThrough(
   [program, ...flags]: readonly [string, ...string[]],
   requests: readonly PortRequest[],
   fds: readonly ('ignore' | number)[] = [],
-): Promise<readonly (HostListener | undefined)[]> {
+): Promise<HostListeners> {
   // This dedicated bundle starts five times as fast as the combined one.
   const small = path.join(import.meta.dirname, 'listen.cjs');
   const script = existsSync(small) ? [small] : [process.argv[1] ?? '', 'internal', 'listen'];

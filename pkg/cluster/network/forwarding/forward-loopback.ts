@@ -1,5 +1,5 @@
 import { Server, type Socket } from 'node:net';
-import type { HostListener, PortRequest } from './forward-listen.ts';
+import type { HostListener, OpenPorts, PortRequest } from './forward-listen.ts';
 import type { Target } from './forward-plan.ts';
 import { forwardTraffic } from './forward.ts';
 
@@ -16,7 +16,7 @@ export function loopbackRequests(ports: readonly number[], address: string): rea
 export interface LoopbackPortsOptions {
   /** The address at which the ports are opened. */
   readonly address: string;
-  readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+  readonly open: OpenPorts;
   /** Overrides how traffic is forwarded, for a process that is not on the host's network. */
   readonly pass?: typeof forwardTraffic;
 }

@@ -6,6 +6,7 @@ import type { IngressClass } from '../../../generated/types/networking-v1.ts';
 import type { ForwardedPort, RequestedPort } from '../../model/contracts/node.ts';
 import { ipv6AddressOf, networkOf } from '../../model/contracts/topology.ts';
 import type { PortRequest } from './forward-listen.ts';
+import { keyOf } from '../../../client/resource.ts';
 
 export interface Target {
   readonly host: string;
@@ -37,7 +38,7 @@ export function planRequestedPorts(
   requests: readonly RequestedPort[],
   services: readonly Service[],
 ): readonly PlannedPort[] {
-  const byName = new Map(services.map((service) => [nameOf(service), service]));
+  const byName = new Map(services.map((service) => [keyOf(service), service]));
   const exists = (request: RequestedPort): boolean => {
     const ports = byName.get(request.service)?.spec.ports ?? [];
     return ports.some(({ port, protocol = 'TCP' }) => port === request.servicePort && protocol === request.protocol);
@@ -47,10 +48,9 @@ export function planRequestedPorts(
 
 /** The built-in ingress controller's Service, which serves http://NAME.localhost. */
 const ingressName = 'ingress';
+export const ingressService = `kube-system/${ingressName}`;
 /** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
 const fallbackOffset = 8000;
-
-const nameOf = ({ metadata }: Service): string => `${metadata.namespace}/${metadata.name}`;
 
 /** The sandbox has no route to such an address, which MetalLB's guides often name. */
 function isOutside(address: string, [anyNode]: readonly string[]): boolean {
@@ -58,7 +58,7 @@ function isOutside(address: string, [anyNode]: readonly string[]): boolean {
 }
 
 function oldestFirst(services: readonly Service[]): Service[] {
-  const order = (service: Service): string => `${service.metadata.creationTimestamp} ${nameOf(service)}`;
+  const order = (service: Service): string => `${service.metadata.creationTimestamp} ${keyOf(service)}`;
   return [...services].sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }
 
@@ -71,7 +71,7 @@ export function servingOrder(
   const published = services.filter(({ spec }) => spec.type === 'LoadBalancer' || spec.type === 'NodePort');
   const now = new Set(
     oldestFirst(published)
-      .map(nameOf)
+      .map(keyOf)
       .filter((name) => withEndpoints.has(name)),
   );
   return [...new Set([...before.filter((name) => now.has(name)), ...now])];
@@ -95,7 +95,7 @@ export function planPorts(
   const isInstalled = ({ metadata, spec }: Service): boolean =>
     spec.type === 'LoadBalancer' && controllers.has(metadata.labels?.[appLabel] ?? '');
   const rank = (service: Service): number => {
-    const position = serving.indexOf(nameOf(service));
+    const position = serving.indexOf(keyOf(service));
     if (position >= 0) return isInstalled(service) ? -1 : position;
     return serving.length + (service.metadata.name === ingressName ? 1 : 0);
   };
@@ -108,7 +108,7 @@ export function planPorts(
     const hosts = spec.ipFamilies?.includes('IPv4') === false ? nodes.map(ipv6AddressOf) : nodes;
     for (const { port, nodePort = 0, protocol = 'TCP' } of spec.ports ?? []) {
       if (protocol !== 'TCP' && protocol !== 'UDP') continue;
-      const about = { service: nameOf(service), servicePort: port, protocol } as const;
+      const about = { service: keyOf(service), servicePort: port, protocol } as const;
       const onNodes = nodePort === 0 ? [] : hosts.map((host) => ({ host, port: nodePort }));
       if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
       if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;
@@ -131,9 +131,9 @@ export function portsOfKindCluster(
   ports: readonly PlannedPort[],
   services: readonly Service[],
 ): readonly PlannedPort[] {
-  const byName = new Map(services.map((service) => [nameOf(service), service]));
+  const byName = new Map(services.map((service) => [keyOf(service), service]));
   return ports.filter(({ kind, service: name }) => {
-    if (name === `kube-system/${ingressName}`) return true;
+    if (name === ingressService) return true;
     const { spec, status } = byName.get(name) ?? {};
     if (spec?.type === 'NodePort') return kind === 'NodePort';
     return status?.loadBalancer?.ingress?.some(({ ip, hostname }) => ip || hostname) === true;
@@ -163,7 +163,7 @@ export function portsOnNode(
   reservedPorts: ReadonlySet<string>,
 ): readonly PlannedPort[] {
   const balancers = services.filter(({ spec }) => spec.type === 'LoadBalancer');
-  const clusterIps = new Map(balancers.map((service) => [nameOf(service), service.spec.clusterIP]));
+  const clusterIps = new Map(balancers.map((service) => [keyOf(service), service.spec.clusterIP]));
   return ports.flatMap((plan) => {
     const host = clusterIps.get(plan.service);
     const isFree = (port: number): boolean => !reservedPorts.has(`${port}/${plan.protocol}`);

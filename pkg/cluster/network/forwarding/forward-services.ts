@@ -26,15 +26,16 @@ import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
 import type { HostListener, OpenPorts } from './forward-listen.ts';
 import {
   hostNetworkPorts,
+  idOf,
+  ingressService,
+  onAnyFreePort,
+  type PlannedPort,
   planPorts,
   planRequestedPorts,
-  idOf,
-  onAnyFreePort,
   portsOfKindCluster,
   portsOnNode,
   requestOf,
   servingOrder,
-  type PlannedPort,
   type Target,
 } from './forward-plan.ts';
 import { stateFiles } from '../../model/state/layout.ts';
@@ -43,6 +44,8 @@ import { connectFirst, forwardTraffic } from './forward.ts';
 import { withMappings } from './plan-mappings.ts';
 import { podTargets } from './pod-targets.ts';
 import { PortClaims } from './port-claims.ts';
+import { keyOf } from '../../../client/resource.ts';
+import { linkSignal } from '../../../base/signals.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
@@ -70,13 +73,10 @@ interface Open {
 const lookAgainMs = 500;
 /** How soon a mapping of a port below 1024 takes effect after the user has allowed such ports. */
 const privilegedRetryMs = 2_000;
-const ingressService = 'kube-system/ingress';
 const serviceLabel = 'kubernetes.io/service-name';
 
-const serviceKey = ({ metadata }: Service): string => `${metadata.namespace}/${metadata.name}`;
-
 function isOfIngressController(service: Service): boolean {
-  return serviceKey(service) === ingressService || service.metadata.labels?.[gatewayNamespaceLabel] !== undefined;
+  return keyOf(service) === ingressService || service.metadata.labels?.[gatewayNamespaceLabel] !== undefined;
 }
 
 /** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
@@ -158,18 +158,16 @@ export class ServiceForwarder implements Runnable {
   /** After `kubeadm reset` and `kubeadm init`, the cluster has another CA, and rejects the former client. */
   async #followUntilReplaced(config: ClientConfig, signal: AbortSignal): Promise<void> {
     const { kubeconfig } = this.#options;
-    const stop = new AbortController();
-    const abort = (): void => stop.abort();
+    const stop = linkSignal(signal);
     const onChange = (): void => {
-      if (!isDeepStrictEqual(this.#config()?.ca, config.ca)) abort();
+      if (!isDeepStrictEqual(this.#config()?.ca, config.ca)) stop.abort();
     };
-    signal.addEventListener('abort', abort);
     watchFile(kubeconfig, { persistent: false }, onChange);
     try {
       await this.#follow(config, stop.signal);
     } finally {
       unwatchFile(kubeconfig, onChange);
-      signal.removeEventListener('abort', abort);
+      stop.unlink();
     }
   }
 
@@ -225,7 +223,7 @@ export class ServiceForwarder implements Runnable {
       const { kind, servicePort, mappedService } = open.plan;
       const owner = kind === 'LoadBalancer' ? open.plan.service : mappedService;
       const hostPort = hostPortOf(open);
-      if (owner === serviceKey(service) && hostPort !== undefined) ports.set(servicePort, hostPort);
+      if (owner === keyOf(service) && hostPort !== undefined) ports.set(servicePort, hostPort);
     }
     const text = formatHostPorts(ports);
     if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { openPort } from './forward-listen.ts';
 import { openPorts } from './open-ports.ts';
 
-jest.mock('./forward-listen.ts');
+jest.mock('./forward-listen.ts', () => ({ ...jest.requireActual<object>('./forward-listen.ts'), openPort: jest.fn() }));
 
 // The rule of macOS.
 jest.mocked(openPort).mockImplementation(async (_, port, address = '127.0.0.1') => {

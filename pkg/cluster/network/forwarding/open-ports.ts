@@ -1,9 +1,9 @@
 /** Opens ports in this process, which is on the host's network. */
 import type { RemoteInfo } from 'node:dgram';
 import type { EventEmitter } from 'node:events';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { errorCode } from '../../../base/errors.ts';
-import { openPort, type HostListener, type PortRequest } from './forward-listen.ts';
+import { type HostListener, type HostListeners, openFirst, openPort, type PortRequest } from './forward-listen.ts';
 
 const isLoopback = (address = ''): boolean => /^((::ffff:)?127\.|::1$)/.test(address);
 
@@ -25,30 +25,20 @@ function rejectRemoteClients(server: EventEmitter): void {
 export async function openMappedPort(
   protocol: PortRequest['protocol'],
   port: number,
-  address: string,
+  address?: string,
 ): Promise<HostListener['server']> {
   try {
     return await openPort(protocol, port, address);
   } catch (err) {
-    if (errorCode(err) !== 'EACCES' || !isLoopback(address)) throw err;
+    if (errorCode(err) !== 'EACCES' || address === undefined || !isLoopback(address)) throw err;
     const server = await openPort(protocol, port, address.includes(':') ? '::' : '0.0.0.0');
     rejectRemoteClients(server);
     return server;
   }
 }
 
-async function openFirst({ protocol, candidates, address }: PortRequest): Promise<HostListener | undefined> {
-  for (const port of candidates) {
-    const opening = address === undefined ? openPort(protocol, port) : openMappedPort(protocol, port, address);
-    const server = await opening.catch(() => undefined);
-    if (server !== undefined) return { server, port: (server.address() as AddressInfo).port };
-  }
-  return undefined;
-}
-
-/** The result is undefined for a request whose candidates are all unavailable. */
-export async function openPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+export async function openPorts(requests: readonly PortRequest[]): Promise<HostListeners> {
   const listeners: (HostListener | undefined)[] = [];
-  for (const request of requests) listeners.push(await openFirst(request));
+  for (const request of requests) listeners.push(await openFirst(request, openMappedPort));
   return listeners;
 }

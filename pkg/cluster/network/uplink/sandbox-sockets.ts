@@ -1,7 +1,7 @@
 /** Opens sockets on a sandbox's network, from the host or from inside. */
 import { mustRun } from '../../host/run-command.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
-import { openPortsThrough, type HostListener, type PortRequest } from '../forwarding/forward-listen.ts';
+import { type OpenPorts, openPortsThrough } from '../forwarding/forward-listen.ts';
 import { openPorts } from '../forwarding/open-ports.ts';
 import { runInSandboxNetwork } from './uplink-firewall.ts';
 
@@ -9,7 +9,7 @@ export interface SandboxSockets {
   /** Gives the sandbox an address. Nodes reach it through their default route. */
   addAddress(address: string): Promise<void>;
   removeAddress(address: string): Promise<void>;
-  readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+  readonly open: OpenPorts;
 }
 
 function sandboxSockets(
