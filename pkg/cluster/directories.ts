@@ -1,5 +1,5 @@
 /** A cluster is a state directory, and a name abbreviates one. This module finds them, and opens no cluster. */
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterSelector } from '../base/advice.ts';
 import { attempt } from '../base/errors.ts';
@@ -10,6 +10,7 @@ import { defaultStateDirectory, stateFiles } from './model/state/layout.ts';
 import { clusterNamePattern } from './model/settings/spec-values.ts';
 import type { Environment } from './host/host-user.ts';
 import { clustersDirectory } from './home-directories.ts';
+import { isSameDirectory } from './host/proc.ts';
 
 export const defaultName = 'default';
 
@@ -47,11 +48,6 @@ export function isTemporary(location: ClusterLocation): boolean {
 /** Whether `coxswain kind` created this cluster. A fork has the nodes of its source, but is an ordinary cluster. */
 export function isKindCluster(location: ClusterLocation): boolean {
   return location.name !== undefined && readableRecord(location)?.spec.kindName === location.name;
-}
-
-export function isSameDirectory(first: string, second: string): boolean {
-  const resolved = (directory: string): string => attempt(() => realpathSync(directory)) ?? directory;
-  return first === second || resolved(first) === resolved(second);
 }
 
 /** Lists the subdirectories that could be named clusters. */

@@ -1,12 +1,11 @@
 /** Finds the cluster to which the user's current context leads. */
 import path from 'node:path';
-import { attempt } from '../../base/errors.ts';
 import { hasCluster } from '../model/state/cluster-record.ts';
-import { readConnection } from '../host/connection.ts';
-import { isSameDirectory, readableRecord, type ClusterDirectories, type ClusterLocation } from '../directories.ts';
+import { readableRecord, type ClusterDirectories, type ClusterLocation } from '../directories.ts';
 import { contextNames, recordedServer } from './cluster-context.ts';
 import { entryNames } from './kubeconfig-text.ts';
-import { contextOfKubeconfigs, currentContext, kubeconfigFiles, type CurrentContext } from './user-kubeconfig.ts';
+import { currentContext, type CurrentContext, kubeconfigFiles, ownContext } from './user-kubeconfig.ts';
+import { isSameDirectory } from '../host/proc.ts';
 
 export interface CurrentCluster {
   readonly contextName: string;
@@ -14,13 +13,9 @@ export interface CurrentCluster {
   readonly location: ClusterLocation | undefined;
 }
 
-function ownContext({ stateDirectory }: ClusterLocation): CurrentContext | undefined {
-  return attempt(() => contextOfKubeconfigs([readConnection(stateDirectory)]));
-}
-
 /** Clusters of other users and directories can have the same name or port, but not the same CA. */
 function hasOtherAuthority(context: CurrentContext, location: ClusterLocation): boolean {
-  const own = context.authority === undefined ? undefined : ownContext(location)?.authority;
+  const own = context.authority === undefined ? undefined : ownContext(location.stateDirectory)?.authority;
   return own !== undefined && own !== context.authority;
 }
 
@@ -44,7 +39,7 @@ export function currentCluster(directories: ClusterDirectories): CurrentCluster 
   const hasEntry = (location: ClusterLocation): boolean => context.cluster === contextNames(location).cluster;
   const hasServer = (location: ClusterLocation): boolean =>
     context.server !== undefined &&
-    context.server === (recordedServer(readableRecord(location)) ?? ownContext(location)?.server);
+    context.server === (recordedServer(readableRecord(location)) ?? ownContext(location.stateDirectory)?.server);
   const hasContext = (location: ClusterLocation): boolean =>
     context.name === contextNames(location).context ||
     (location.name !== undefined && context.name === entryNames(location.name).context);

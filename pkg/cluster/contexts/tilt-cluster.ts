@@ -2,16 +2,9 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
-import { readTextFile } from '../../base/files/text-file.ts';
-import { readConnection } from '../host/connection.ts';
 import type { Environment } from '../host/host-user.ts';
 import { allPids, readValue } from '../host/proc.ts';
-import { contextOfKubeconfigs, kubeconfigFiles } from './user-kubeconfig.ts';
-
-function serverOfContext(env: Environment, context?: string): unknown {
-  const texts = kubeconfigFiles(env).flatMap((file) => attempt(() => readTextFile(file)) ?? []);
-  return contextOfKubeconfigs([JSON.stringify({ 'current-context': context }), ...texts])?.server;
-}
+import { currentContext, ownContext } from './user-kubeconfig.ts';
 
 function environmentOf(pid: number): Environment {
   const variables = readValue(`/proc/${pid}/environ`).split('\0');
@@ -41,12 +34,12 @@ export class TiltCluster {
     const clients = (pattern: RegExp): readonly number[] =>
       commandLines.filter(({ pid, text }) => pattern.test(text) && usesSocket(pid, socket)).map(({ pid }) => pid);
     const serverOfTilt = (pid: number): unknown =>
-      this.#serversByPid.get(pid) ?? serverOfContext(environmentOf(pid), contextFlagOf(pid));
+      this.#serversByPid.get(pid) ?? currentContext(environmentOf(pid), contextFlagOf(pid))?.server;
     this.#serversByPid = new Map(clients(/^([^\0]*\/)?tilt\0/).map((pid) => [pid, serverOfTilt(pid)]));
     let servers = [...this.#serversByPid.values()];
-    if (servers.length === 0) servers = clients(/\0push\0/).map((pid) => serverOfContext(environmentOf(pid)));
-    if (servers.length === 0) servers = [serverOfContext(this.#env)];
-    const ownServer = attempt(() => contextOfKubeconfigs([readConnection(this.#stateDirectory)])?.server);
+    if (servers.length === 0) servers = clients(/\0push\0/).map((pid) => currentContext(environmentOf(pid))?.server);
+    if (servers.length === 0) servers = [currentContext(this.#env)?.server];
+    const ownServer = ownContext(this.#stateDirectory)?.server;
     return ownServer !== undefined && servers.every((server) => server === ownServer);
   }
 }

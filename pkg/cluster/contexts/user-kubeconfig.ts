@@ -12,6 +12,7 @@ import { ClusterError } from '../model/contracts/cluster-error.ts';
 import { ownHome } from '../host/host-user.ts';
 import { sudoUser } from '../home-directories.ts';
 import { KubeconfigTextError, parseEditable } from './kubeconfig-text.ts';
+import { readConnection } from '../host/connection.ts';
 
 /** Returns the files that kubectl reads. Under sudo, these are root's and the invoking user's. */
 export function kubeconfigFiles(env: Environment): readonly string[] {
@@ -40,13 +41,19 @@ export interface CurrentContext {
   readonly authority: unknown;
 }
 
-/** Missing files are skipped. */
-export function currentContext(env: Environment): CurrentContext | undefined {
-  return contextOfKubeconfigs(kubeconfigFiles(env).flatMap((file) => attempt(() => readTextFile(file)) ?? []));
+/** Missing files are skipped. `name` selects a context, as kubectl's --context does. */
+export function currentContext(env: Environment, name?: string): CurrentContext | undefined {
+  const texts = kubeconfigFiles(env).flatMap((file) => attempt(() => readTextFile(file)) ?? []);
+  return contextOfKubeconfigs([JSON.stringify({ 'current-context': name }), ...texts]);
+}
+
+/** Returns the context with which Coxswain connects to a cluster. */
+export function ownContext(stateDirectory: string): CurrentContext | undefined {
+  return attempt(() => contextOfKubeconfigs([readConnection(stateDirectory)]));
 }
 
 /** As in kubectl, the first kubeconfig that has a value wins. Damaged ones are skipped. */
-export function contextOfKubeconfigs(texts: readonly string[]): CurrentContext | undefined {
+function contextOfKubeconfigs(texts: readonly string[]): CurrentContext | undefined {
   const configs = texts.map((text) => attempt(() => readYaml(text))).filter(isJsonObject);
   const entryField = (kind: string, entryName: unknown, field: string): unknown => {
     const entries = configs.flatMap((config) => jsonObjects(config[`${kind}s`]));

@@ -1,6 +1,4 @@
-import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { attempt } from '../../base/errors.ts';
 import { entryPattern, everything, ignoreInGit, stopIgnoringInGit } from '../../base/files/git-ignore.ts';
 import {
   defaultStateDirectory,
@@ -11,6 +9,7 @@ import {
   transientFiles,
   type OwnedDirectory,
 } from '../model/state/layout.ts';
+import { listDirectory } from './proc.ts';
 
 const filePatterns = [
   ...[...Object.values(stateFiles), ...Object.values(transientFiles), ...Object.values(forwarderFiles)]
@@ -27,7 +26,7 @@ const subdirectories: readonly OwnedDirectory[] = Object.values(ownedDirectories
 const subdirectoryPattern = (subdirectory: OwnedDirectory): string => entryPattern(subdirectory.path.name);
 
 function belongsToUser(stateDirectory: string, { path: subdirectory, markers }: OwnedDirectory): boolean {
-  const entries = attempt(() => readdirSync(subdirectory.pathIn(stateDirectory))) ?? [];
+  const entries = listDirectory(subdirectory.pathIn(stateDirectory));
   return entries.length > 0 && !entries.some((entry) => isDeclared(markers, entry));
 }
 
@@ -45,6 +44,6 @@ export function stopIgnoringStateInGit(stateDirectory: string): void {
 
 /** A deleted cluster leaves its images and its kubeconfig, if it had any. Without them, the rules hide nothing. */
 export function stopIgnoringEmptyState(stateDirectory: string): void {
-  const entries = attempt(() => readdirSync(stateDirectory)) ?? [];
+  const entries = listDirectory(stateDirectory);
   if (entries.every((entry) => entry === stateFiles.gitIgnore.name)) stopIgnoringStateInGit(stateDirectory);
 }

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
-import { readValue } from './proc.ts';
+import { readRows, readValue } from './proc.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -44,10 +44,7 @@ export function dataDirectory(env: Environment): string {
 export function invokingUser(env: Environment, isRoot = isHostRoot(), passwdFile = '/etc/passwd'): HostUser {
   const [uid, gid, name] = [Number(env['SUDO_UID']), Number(env['SUDO_GID']), env['SUDO_USER']];
   if (!isRoot || name === undefined || !(uid > 0) || !(gid >= 0)) return { home: env['HOME'] ?? homedir(), env };
-  const entry = readValue(passwdFile)
-    .split('\n')
-    .map((line) => line.split(':'))
-    .find((fields) => fields[0] === name);
+  const entry = readRows(passwdFile).find((fields) => fields[0] === name);
   // Users of a directory service are not in that file.
   const home = env['SUDO_HOME'] ?? entry?.[5] ?? path.join(process.platform === 'darwin' ? '/Users' : '/home', name);
   const runtime = `/run/user/${uid}`;

@@ -1,9 +1,16 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { attempt } from '../../base/errors.ts';
 
 /** Returns the trimmed text of a small file, or '' if it cannot be read, as when its process has exited. */
 export function readValue(file: string): string {
   return attempt(() => readFileSync(file, 'utf8').trim()) ?? '';
+}
+
+/** Returns the fields of each line of a file such as /etc/passwd. */
+export function readRows(file: string): readonly (readonly string[])[] {
+  return readValue(file)
+    .split('\n')
+    .map((line) => line.split(':'));
 }
 
 export function currentBootId(): string {
@@ -13,6 +20,10 @@ export function currentBootId(): string {
 /** Lists a directory, or returns nothing if it cannot be read. */
 export function listDirectory(directory: string): readonly string[] {
   return attempt(() => readdirSync(directory)) ?? [];
+}
+
+export function isSameDirectory(a: string, b: string): boolean {
+  return a === b || attempt(() => realpathSync(a) === realpathSync(b)) === true;
 }
 
 export function allPids(): readonly number[] {

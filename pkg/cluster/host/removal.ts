@@ -41,14 +41,12 @@ import { isAtOrBelow } from '../model/config/cluster-settings.ts';
 
 /** Resolves the symbolic links of a path, except for its last component. Returns undefined if nothing is there. */
 function resolveEntry(target: string): string | undefined {
-  try {
+  const resolve = (): string => {
     const entry = path.join(realpathSync(path.dirname(target)), path.basename(target));
     lstatSync(entry);
     return entry;
-  } catch (err) {
-    if (['ENOENT', 'ENOTDIR'].includes(errorCode(err) ?? '')) return undefined;
-    throw err;
-  }
+  };
+  return attempt(resolve, 'ENOENT', 'ENOTDIR');
 }
 
 function mountedError(entry: string, mountPoint: string): ClusterError {

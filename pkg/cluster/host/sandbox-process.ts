@@ -1,8 +1,6 @@
-import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { attempt } from '../../base/errors.ts';
 import { sandboxCgroupPrefix } from './cgroups.ts';
-import { allPids, childPids, processState, readValue, signalProcess } from './proc.ts';
+import { allPids, childPids, isSameDirectory, processState, readValue, signalProcess } from './proc.ts';
 import { sandboxFiles, binFiles, sandboxOf, binOf, nodeDirectory } from '../model/state/layout.ts';
 import { bootFiles } from '../model/state/node-disk.ts';
 
@@ -31,10 +29,6 @@ export function enclosingCgroup(processDirectory: string, name: string): string 
     if (index >= 0) return `${cgroup.slice(0, index)}/${name}`;
   }
   return undefined;
-}
-
-function isSameDirectory(a: string, b: string): boolean {
-  return a === b || attempt(() => realpathSync(a) === realpathSync(b)) === true;
 }
 
 /** Returns the arguments of an init script, or none if the process is not the PID 1 that runs it. */

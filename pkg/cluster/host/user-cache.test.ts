@@ -5,7 +5,10 @@ import { writeScripts } from '../../libraries/embedded/envtest/asset-directory.t
 import { userName } from './user-namespace.ts';
 
 const accounts = new Map<string, string>();
-jest.doMock('./proc.ts', () => ({ readValue: (file: string) => accounts.get(file) ?? '' }));
+jest.doMock('./proc.ts', () => ({
+  ...jest.requireActual<object>('./proc.ts'),
+  readRows: (file: string) => (accounts.get(file) ?? '').split('\n').map((line) => line.split(':')),
+}));
 
 let env: { readonly XDG_CACHE_HOME: string };
 let cache: string;

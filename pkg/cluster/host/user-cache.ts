@@ -7,19 +7,13 @@ import { shellArgument } from '../../base/shell/quote.ts';
 import { userCacheFiles } from '../model/state/layout.ts';
 import type { HostCheck } from './host-check.ts';
 import { cacheDirectory, type Environment } from './host-user.ts';
-import { readValue } from './proc.ts';
+import { readRows } from './proc.ts';
 import { userName } from './user-namespace.ts';
-
-function rowsOf(file: string): readonly (readonly string[])[] {
-  return readValue(file)
-    .split('\n')
-    .map((line) => line.split(':'));
-}
 
 /** Most distributions give each user a group of the same name. Some then use the umask 002, which lets it write. */
 function isPersonalGroup(gid: number): boolean {
-  const [name, , , memberList = ''] = rowsOf('/etc/group').find((row) => row[2] === `${gid}`) ?? [];
-  const primaryMembers = rowsOf('/etc/passwd').flatMap((row) => (row[3] === `${gid}` ? [row[0]] : []));
+  const [name, , , memberList = ''] = readRows('/etc/group').find((row) => row[2] === `${gid}`) ?? [];
+  const primaryMembers = readRows('/etc/passwd').flatMap((row) => (row[3] === `${gid}` ? [row[0]] : []));
   const members = [...primaryMembers, ...memberList.split(',').filter((member) => member !== '')];
   return name === userName() && members.every((member) => member === name);
 }

@@ -48,9 +48,14 @@ export function hasIdMapTools(): boolean {
   return findExecutable('newuidmap') !== undefined && findExecutable('newgidmap') !== undefined;
 }
 
+/** Returns the subordinate IDs that this user can map. */
+export function mappableRanges(): ReturnType<typeof subordinateRanges> {
+  return hasIdMapTools() ? subordinateRanges() : undefined;
+}
+
 /** Flags of unshare for a user namespace in which this user is root, and its subordinate IDs, if any, follow. */
 export function newUserNamespaceFlags(): readonly string[] {
-  const ranges = hasIdMapTools() ? subordinateRanges() : undefined;
+  const ranges = mappableRanges();
   if (ranges === undefined) return ['--map-root-user'];
   const { users, groups } = ranges;
   return [

@@ -1,7 +1,7 @@
 import { replaceExports } from '../../base/testing/simulated-host/simulated-host.ts';
 import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 
-const host = { digest: undefined as string | undefined, hasIdMapTools: true, lookups: 0 };
+const host = { digest: undefined as string | undefined, hasSubordinateIds: true, lookups: 0 };
 replaceExports('cluster/images/outbound/registry-digest', {
   resolveTag: async () => {
     host.lookups++;
@@ -10,13 +10,12 @@ replaceExports('cluster/images/outbound/registry-digest', {
 });
 replaceExports('cluster/host/user-namespace', {
   isRoot: () => false,
-  hasIdMapTools: () => host.hasIdMapTools,
-  subordinateRanges: () => ({}),
+  mappableRanges: () => (host.hasSubordinateIds ? {} : undefined),
 });
 
 let lines: string[] = [];
 beforeEach(() => {
-  Object.assign(host, { digest: `sha256:${'0'.repeat(64)}`, hasIdMapTools: true, lookups: 0 });
+  Object.assign(host, { digest: `sha256:${'0'.repeat(64)}`, hasSubordinateIds: true, lookups: 0 });
   lines = [];
 });
 
@@ -38,7 +37,7 @@ test('without a registry the cluster is offline, unless the user has ruled that 
 });
 
 test('without subordinate IDs, the official nginx runs as root', async () => {
-  host.hasIdMapTools = false;
+  host.hasSubordinateIds = false;
   expect(await settings({})).toEqual({ substituteRoot: true });
   expect(lines[0]).toContain('--substitute-root');
   expect(await settings({ substituteRoot: false })).toEqual({ substituteRoot: false });

@@ -3,7 +3,7 @@ import { isOfflineEnvironment } from '../model/config/cluster-settings.ts';
 import { lastArg } from '../model/config/component-settings.ts';
 import { type ClusterSpec, hasSetting } from '../model/settings/cluster-spec.ts';
 import type { Environment } from '../host/host-user.ts';
-import { hasIdMapTools, isRoot, subordinateRanges } from '../host/user-namespace.ts';
+import { isRoot, mappableRanges } from '../host/user-namespace.ts';
 import { isDigest } from '../images/oci/oci.ts';
 import { resolveTag } from '../images/outbound/registry-digest.ts';
 
@@ -22,7 +22,7 @@ async function canPullDemoImage({ mirrors = [], caFiles = [] }: ClusterSpec, env
 }
 
 function lacksSubordinateIds(): boolean {
-  return process.platform === 'linux' && !isRoot() && !(hasIdMapTools() && subordinateRanges() !== undefined);
+  return process.platform === 'linux' && !isRoot() && mappableRanges() === undefined;
 }
 
 /** Adds what the demo needs on this host to the user's settings, and says so. */

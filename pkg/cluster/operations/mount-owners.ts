@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { driverTraits } from '../model/contracts/driver-features.ts';
-import { hasIdMapTools, isRoot, subordinateRanges } from '../host/user-namespace.ts';
+import { isRoot, mappableRanges } from '../host/user-namespace.ts';
 import type { CompleteSpec } from '../model/settings/cluster-spec.ts';
 
 /** With a single user ID, every container runs as the user, so owners never matter. */
-const mapsOwners = (): boolean => !isRoot() && hasIdMapTools() && subordinateRanges() !== undefined;
+const mapsOwners = (): boolean => !isRoot() && mappableRanges() !== undefined;
 
 /** Says who owns the user's mounted directories in a rootless cluster, where that differs from kind on Docker. */
 export function mountOwnersNotice(

@@ -115,8 +115,7 @@ export class NodeInspector {
       if (obstacle !== undefined) return obstacle;
       const ended = (await this.#read(`/run/services/${service}/ended`)).trim();
       if (ended === '' || ended.startsWith('0 ')) continue;
-      const exits = (this.#serviceExits.get(service) ?? new Set<string>()).add(ended);
-      this.#serviceExits.set(service, exits);
+      const exits = this.#serviceExits.getOrInsert(service, new Set()).add(ended);
       if (exits.size >= serviceExitsMin[service]) return this.#serviceFailure(service, 'keeps exiting');
     }
     return undefined;
@@ -186,8 +185,7 @@ export class NodeInspector {
   /** Returns the last exit of a container that keeps exiting. Exits before `kubeletMs` may have had another cause. */
   async #repeatedExit(container: ContainerLogs, kubeletMs: number): Promise<Run | undefined> {
     const { directory, latest } = container;
-    const first = this.#firstRuns.get(directory) ?? latest;
-    this.#firstRuns.set(directory, first);
+    const first = this.#firstRuns.getOrInsert(directory, latest);
     const run = await this.#run(container, latest);
     const hasFailed = hasFailedEarly(run) && run.startMs >= kubeletMs;
     if (hasFailed) this.#failedRuns.set(run.file, run);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { errorCode, errorMessage, ignoreErrno } from '../../../base/errors.ts';
 import { atimeOptions } from '../atime-options.ts';
 import { runCommand } from '../run-command.ts';
-import { hasIdMapTools, isInUserNamespace, isRoot, subordinateRanges } from '../user-namespace.ts';
+import { isInUserNamespace, isRoot, mappableRanges } from '../user-namespace.ts';
 import {
   addLink,
   addNftablesRule,
@@ -85,7 +85,7 @@ export function createUserNamespace(probe: ProbeProcess): Promise<number> {
 
 /** Writes the maps that `newUserNamespaceFlags` makes unshare write. */
 export async function mapIds(pid: number): Promise<void> {
-  const ranges = hasIdMapTools() ? subordinateRanges() : undefined;
+  const ranges = mappableRanges();
   if (ranges === undefined) await writeFile(`/proc/${pid}/setgroups`, 'deny');
   for (const [kind, own, range] of [
     ['uid', process.getuid?.(), ranges?.users],

@@ -7,7 +7,7 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { walkTree } from '../../../base/files/file-tree.ts';
-import { hasIdMapTools, subordinateRanges } from '../user-namespace.ts';
+import { mappableRanges } from '../user-namespace.ts';
 import { createUserNamespace, mapIds } from './probe-host.ts';
 import { ProbeProcess, workingDirectory } from './probe-process.ts';
 
@@ -36,7 +36,7 @@ async function unlockDirectories(tree: string, probe?: ProbeProcess): Promise<vo
 
 /** Gives this user all directories of `tree`, which is an absolute path, and all permissions on them. */
 export async function unlockTree(tree: string): Promise<void> {
-  if (!hasIdMapTools() || subordinateRanges() === undefined) return unlockDirectories(tree);
+  if (mappableRanges() === undefined) return unlockDirectories(tree);
   const parent = path.dirname(tree);
   // Either directory can be full, or mounted with noexec.
   const probe = await startProbeIn(tmpdir()).catch(() => startProbeIn(parent));

@@ -56,7 +56,8 @@ function addMirror(registry: string, url: string, source: string, result: Transl
 function applyRegistry(registry: Fields, result: Translation): void {
   reject(registry, 'config_path', `nodes read ${certsDirectory}`, certsDirectory, `${certsDirectory}/`);
   rejectOthers(registry, ['config_path', 'mirrors', 'configs'], onlyMirrors);
-  const [mirrors, configs] = [registry.mapping('mirrors'), registry.mapping('configs')];
+  const mirrors = registry.mapping('mirrors');
+  const configs = registry.mapping('configs');
   for (const name of mirrors.names)
     mirrors.mapping(name).strings('endpoint', (url, source) => addMirror(name, url, source, result));
   for (const name of configs.names) {
