@@ -1,5 +1,4 @@
 /** Looks up the names that shell completion offers. */
-import { SystemClock } from '../../pkg/base/clock.ts';
 import { services } from '../../pkg/client/resources.ts';
 import { hostnameOfNode } from '../../pkg/cluster/model/contracts/topology.ts';
 import { checkpointPaths } from '../../pkg/cluster/model/state/node-disk.ts';
@@ -12,8 +11,8 @@ import { selectCluster } from '../../pkg/cluster/select.ts';
 import type { KnownNames } from './completion.ts';
 
 async function listServices({ stateDirectory }: LocalCluster): Promise<readonly string[]> {
-  const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
-  const { items } = await client.list(services).finally(() => client.close());
+  using client = connectAdmin(stateDirectory);
+  const { items } = await client.list(services);
   return items.map(({ metadata: { namespace, name } }) => (namespace === 'default' ? name : `${namespace}/${name}`));
 }
 

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { advice, type Advice, coxswain, setting } from '../base/advice.ts';
-import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { isAtLeast } from '../base/kubernetes-version.ts';
 import { configMaps } from '../client/resources.ts';
@@ -72,12 +71,12 @@ async function recordSettings({ stateDirectory, plan }: PlanRun): Promise<void> 
 
 /** Writes the ConfigMap in which Tilt, Skaffold and ko look for a cluster's local registry (KEP-1755). */
 async function announceRegistry(stateDirectory: string, port: number): Promise<void> {
-  const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
+  using client = connectAdmin(stateDirectory);
   const metadata = { namespace: 'kube-public', name: 'local-registry-hosting' };
   const data = { 'localRegistryHosting.v1': `host: "localhost:${port}"\n` };
   const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
   const patch = { type: 'apply', body, fieldManager: 'coxswain', force: true } as const;
-  await client.patch(configMaps, metadata, patch).finally(() => client.close());
+  await client.patch(configMaps, metadata, patch);
 }
 
 async function publishPorts(run: PlanRun): Promise<void> {

@@ -69,7 +69,7 @@ export async function finishSetup(client: ApiClient, options: SetupOptions): Pro
 /** A failure does not prevent the checkpoint, because a user's admission webhook can cause one. */
 export async function finishClusterSetup(options: AdminOptions & { readonly progress: Progress }): Promise<void> {
   const { clock, progress } = options;
-  const client = connectAdmin(options);
+  using client = connectAdmin(options.stateDirectory, options.clock);
   const notice = clock.after(noticeMs, () => progress.note("Waiting for the cluster's add-ons."));
   try {
     await finishSetup(client, { clock, signal: AbortSignal.timeout(setupMs) });
@@ -77,6 +77,5 @@ export async function finishClusterSetup(options: AdminOptions & { readonly prog
     progress.note(`The cluster's add-ons may be incomplete: ${errorMessage(err)}`);
   } finally {
     notice.cancel();
-    client.close();
   }
 }

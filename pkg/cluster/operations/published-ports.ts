@@ -1,6 +1,5 @@
 /** Tells a client on the host where it reaches a Service. */
 import { isDeepStrictEqual } from 'node:util';
-import { SystemClock } from '../../base/clock.ts';
 import { keyOf } from '../../client/resource.ts';
 import { isNodeName } from '../model/config/port-mappings.ts';
 import { stateFiles } from '../model/state/layout.ts';
@@ -97,10 +96,6 @@ export async function publishedUrl(cluster: LocalCluster, reference: string): Pr
   const backend = await cluster.open();
   requireFeature(cluster.spec, 'url');
   if ((await backend.status()).state !== 'running') throw notRunningError();
-  const client = connectAdmin({ stateDirectory: cluster.stateDirectory, clock: new SystemClock() });
-  try {
-    return await resolveUrl(client, reference, portPublisher(cluster, backend));
-  } finally {
-    client.close();
-  }
+  using client = connectAdmin(cluster.stateDirectory);
+  return await resolveUrl(client, reference, portPublisher(cluster, backend));
 }

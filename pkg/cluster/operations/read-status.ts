@@ -90,15 +90,12 @@ async function readObjects(
   stateDirectory: string,
   findAddress: FindAddress | undefined,
 ): Promise<Pick<StatusReport, 'tables' | 'routes' | 'warnings'>> {
-  let client: ApiClient | undefined;
   try {
-    client = connectAdmin({ stateDirectory, clock: new SystemClock() });
+    using client = connectAdmin(stateDirectory);
     const [nodes, pods] = await Promise.all([readTable(client, 'nodes'), readTable(client, 'pods')]);
     return { tables: { nodes, pods }, ...(await readRoutes(client, findAddress)) };
   } catch (err) {
     return { routes: [], warnings: [`cannot read from the API server: ${errorMessage(err)}`] };
-  } finally {
-    client?.close();
   }
 }
 

@@ -1,6 +1,6 @@
 /** Connects the host to a cluster's API server, as its administrator. */
 import { pollDelayMs } from '../../base/backoff.ts';
-import { sleep, type Clock } from '../../base/clock.ts';
+import { type Clock, sleep, SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -52,8 +52,9 @@ export function createApiPoller(
 }
 
 /** Connects to a running cluster as its administrator. */
-export function connectAdmin({ stateDirectory, clock }: AdminOptions): ApiClient {
-  return connectKubeconfig(provideConnectionFile(stateDirectory), clock);
+export function connectAdmin(stateDirectory: string, clock: Clock = new SystemClock()): ApiClient & Disposable {
+  const client = connectKubeconfig(provideConnectionFile(stateDirectory), clock);
+  return Object.assign(client, { [Symbol.dispose]: () => client.close() });
 }
 
 /** Waits for the nodes of a running cluster, as its administrator. */
@@ -62,12 +63,12 @@ export async function waitForClusterNodes(
   nodes: readonly ClusterNode[],
   wait: Pick<NodeWait, 'detail'> & Partial<NodeWait>,
 ): Promise<void> {
-  const client = connectAdmin(options);
-  const { clock } = options;
+  const { stateDirectory, clock } = options;
+  using client = connectAdmin(stateDirectory, clock);
   await whileComponentsRun({ ...options, nodes, components: apiComponents }, (signal) => {
     const poll = createApiPoller(client, { clock, signal });
     return waitForNodes(nodes, { poll, client, clock, signal, boots: new Map(), ...wait });
-  }).finally(() => client.close());
+  });
 }
 
 interface KubeconfigTarget {

@@ -156,7 +156,7 @@ export async function changeVersion(
   record: RecordVersion,
 ): Promise<void> {
   const { mode } = options;
-  const client = connectAdmin(options);
+  const client = connectAdmin(options.stateDirectory, options.clock);
   await checkVersionChange(options, change.to, client).finally(() => client.close());
   await record(mode.startingVersion(change));
   for (const step of remainingSteps(change, await mode.runningVersion(options, nodes))) {

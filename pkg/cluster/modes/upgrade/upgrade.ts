@@ -40,8 +40,8 @@ export async function upgradeNodes(options: BringUpOptions, nodes: readonly Clus
         await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
       },
     );
-  const client = connectAdmin(options);
-  const rollouts = await waitForAddOnRollouts(client, options.clock).finally(() => client.close());
+  using client = connectAdmin(options.stateDirectory, options.clock);
+  const rollouts = await waitForAddOnRollouts(client, options.clock);
   if (rollouts.length > 0) options.progress.note(`Warning: these add-ons are still starting: ${rollouts.join(', ')}`);
 }
 

@@ -22,7 +22,7 @@ export async function servesPods(ask: ApiPoller, node: string): Promise<boolean>
  */
 export async function waitForKubelets(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
   const { clock, progress } = options;
-  const client = connectAdmin(options);
+  using client = connectAdmin(options.stateDirectory, options.clock);
   const ask = createApiPoller(client, options);
   const wait = async (node: ClusterNode): Promise<void> => {
     if (await poll(() => servesPods(ask, hostnameOfNode(node)), node.readyTimeoutMs / 2, 150, clock)) return;
@@ -30,5 +30,5 @@ export async function waitForKubelets(options: BringUpOptions, nodes: readonly C
       advice`Warning: the API server cannot reach the kubelet of ${hostnameOfNode(node)}; ${node.kubeletLog}`,
     );
   };
-  await Promise.all(nodes.map(wait)).finally(() => client.close());
+  await Promise.all(nodes.map(wait));
 }

@@ -81,7 +81,7 @@ async function removeSurplusWorkers(
     await driver.remove(node);
   };
   const untaint = (): Promise<void> => {
-    const client = connectAdmin(cluster);
+    const client = connectAdmin(cluster.stateDirectory, cluster.clock);
     return untaintControlPlanes(client).finally(() => client.close());
   };
   const left = context.spec.workers;
