@@ -60,8 +60,6 @@ import {
   type SavedCluster,
 } from '../../cluster/saved-files/container/saved-cluster.ts';
 import { describeFailure } from '../../cluster/saved-files/saved-file-error.ts';
-import { clusterSettingsOf } from '../../cluster/model/settings/cluster-spec.ts';
-import { completeSpec } from '../../cluster/model/settings/resolve.ts';
 import { registryName } from '../../cluster/model/settings/spec-values.ts';
 import type { SaveImage } from './save-image.ts';
 
@@ -206,15 +204,10 @@ export class CoxswainContainer extends GenericContainer {
     });
     const env = { ...process.env, ...this.environment };
     const flag = (name: string): string | undefined => lastFlagValue(flags, name);
-    const { network } = clusterSettingsOf(
-      completeSpec({ offline: isOfflineEnvironment(env), registryLogins: this.#registryLogins }),
-    );
     const { files, warnings } = await nodeSetup({
-      network,
       engine,
       env,
-      registryAddress: '127.0.0.1',
-      noProxy: [],
+      registryLogins: this.#registryLogins,
       howToNameLogins: (registries) => `call withRegistryLogins('${registries.join("', '")}') on the container`,
       ranges: rangesOf({ podNetworkCidr: flag('pod-network-cidr'), serviceCidr: flag('service-cidr') }),
     });

@@ -74,19 +74,13 @@ test.each<[Partial<ContainerRequest>, boolean]>([
   expect(configOf(request).Labels?.[configLabel] !== configOf({}).Labels?.[configLabel]).toBe(isReplaced);
 });
 
-test('in the node image, a proxy or mirror at localhost gets the name of the host, with a warning where that cannot work', async () => {
+test('in the node image, a proxy at localhost gets the name of the host, with a warning where that cannot work', async () => {
   const env = { HOME: '/nonexistent', HTTPS_PROXY: 'http://127.0.0.1:3128' };
-  const options = {
-    network: { ...plain.network, mirrors },
-    env,
-    registryAddress: '172.18.0.10',
-    noProxy: [],
-    ranges: rangesOf({}),
-  };
+  const options = { env, ranges: rangesOf({}), registryLogins: [], howToNameLogins: () => '' };
   const { files, warnings } = await nodeSetup({ ...options, engine: { reachesHostLoopback: true } });
   const content = (target: string): string | undefined => files.find((file) => file.target === target)?.content;
   expect(content(bootSettingsFile)).toMatch(/^HTTPS_PROXY='?http:\/\/host\.docker\.internal:3128/m);
-  expect(content('/etc/containerd/certs.d/docker.io/hosts.toml')).toContain('http://host.docker.internal:5002/v2');
+  expect(content('/etc/containerd/certs.d/_default/hosts.toml')).toContain('http://127.0.0.1:5000');
   expect(warnings).toEqual([]);
   expect((await nodeSetup({ ...options, engine: { reachesHostLoopback: false } })).warnings).toHaveLength(1);
 });

@@ -27,6 +27,7 @@ import { pathVariable } from '../../rootfs/image-build.ts';
 import { nodePackageName, type NodePackageManifest } from '../../rootfs/node-package.ts';
 import { bundleCommands, cacheFiles, cacheOf, layoutOf } from '../../model/state/layout.ts';
 import { imageInputs, inputsLabel, localImage, nodeImageName } from './image-names.ts';
+import { ownRegistry } from './node-files.ts';
 
 export const imageScript = `${imageScriptsDirectory}/docker/cluster-container.sh`;
 const nodePackage = `${imagePackagesDirectory.slice(1)}/${nodePackageName}`;
@@ -53,7 +54,7 @@ function settingsLayer({ deployDirectory }: ImageBuild, layout: string, manifest
   for (const name of ['etc/cni/net.d', 'etc/kubernetes', 'var/log/pods', 'var/lib/kubelet', 'var/lib/cni'])
     layer.addDirectory(name);
   layer.addFile('etc/containerd/config.toml', containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: 'crun' }));
-  for (const [name, text] of Object.entries(hostsFiles({ own: 'http://127.0.0.1:5000', mirrors: [], offline: false })))
+  for (const [name, text] of Object.entries(hostsFiles({ own: ownRegistry, mirrors: [], offline: false })))
     layer.addFile(`etc/containerd/certs.d/${name}`, text);
   layer.addFile(`etc/${nodeImageSettingsFile}`, nodeImageSettings({ layout, offline: false }));
   layer.addFile(`${nodePackage}/package.json`, JSON.stringify({ coxswain: manifest }));
