@@ -111,15 +111,13 @@ export class DockerDriver {
     return this.#objects.forwarder.allowPorts(hostLoopbackPorts.filter((port) => port !== localRegistryPort));
   }
 
-  /** Gives a running container this installation, the nodes from the image of this release, and its logins. */
+  /** Gives a running container this installation, and the nodes from the image of this release. */
   async #update(cluster: ClusterContainer): Promise<void> {
     if (await cluster.has(this.#options)) return;
     const copy = [imageScript, 'copy-nodes', cluster.installationDirectory];
     if ((await runOnVolume(this.#objects.engine.docker, await this.#ensureImage(), copy)) !== 0)
       throw new ClusterError('command-failed', "cannot copy the nodes into the engine's volume", engineRefusalFix);
     await cluster.install(this.#options);
-    const logins = await loginsFile(clusterSettingsOf(this.#options.spec).network, process.env);
-    await cluster.container.putArchive(archiveOf([logins]), { path: '/' });
   }
 
   #ensureImage(): Promise<string> {

@@ -123,14 +123,10 @@ export function engineAddresses(env: Environment, platform = process.platform): 
     env['DOCKER_CONTEXT'] ||
     readJson<{ readonly currentContext?: string } | null>(path.join(configDirectory, 'config.json'))?.currentContext;
   if (context && context !== 'default') return [contextAddress(context, configDirectory, env)];
+  const atSocket = (url: string, origin: string): EngineAddress => ({ url, origin, options: optionsOf(url, env) });
   const podman = env['CONTAINER_HOST'];
-  if (podman?.startsWith('unix://'))
-    return [{ url: podman, origin: 'CONTAINER_HOST', options: optionsOf(podman, env) }];
-  return defaultSockets(env, home, platform).map((url) => ({
-    url,
-    origin: 'the default',
-    options: optionsOf(url, env),
-  }));
+  if (podman?.startsWith('unix://')) return [atSocket(podman, 'CONTAINER_HOST')];
+  return defaultSockets(env, home, platform).map((url) => atSocket(url, 'the default'));
 }
 
 /** Returns the sockets of the user's Docker contexts and, unless DOCKER_HOST is set, the default ones. */

@@ -24,7 +24,6 @@ export interface EngineFacts {
 interface EngineInfo {
   readonly OSType?: string;
   readonly OperatingSystem?: string;
-  readonly KernelVersion?: string;
   readonly SecurityOptions?: readonly string[] | null;
   readonly CgroupVersion?: string;
   readonly MemoryLimit?: boolean;
@@ -129,6 +128,11 @@ export function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
     if (hasStatus(err, 404)) return undefined;
     throw err;
   });
+}
+
+/** Removes an image, a volume or a network, unless it is in use or missing. */
+export async function removeIfUnused(object: { remove(): Promise<unknown> }): Promise<void> {
+  await object.remove().catch(() => undefined);
 }
 
 /**

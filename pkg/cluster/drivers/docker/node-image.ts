@@ -11,7 +11,7 @@ import { hostArchitecture } from '../../host/architecture.ts';
 import { requireBuildHost } from '../../host/namespace-checks.ts';
 import { withClusterLock } from '../../model/state/cluster-lock.ts';
 import { buildInContainer, type ContainerBuild } from './container-build.ts';
-import { engineFacts, followEngine, unlessMissing } from './engine.ts';
+import { engineFacts, followEngine, removeIfUnused, unlessMissing } from './engine.ts';
 import { imageInputs, localImage, nodeImageName } from './image-names.ts';
 import { buildNodeImage } from './image-recipe.ts';
 import { hasImage, pullImage } from './pull-image.ts';
@@ -54,11 +54,7 @@ async function loadImage(docker: Docker, archive: AsyncIterable<Buffer>): Promis
     const message = `Docker failed to load the node image: ${errorMessage(cause)}`;
     throw new ClusterError('command-failed', message, 'check that Docker has 2 GB of free disk space', { cause });
   }
-  if (previous !== undefined && previous !== (await lastBuild()))
-    await docker
-      .getImage(previous)
-      .remove()
-      .catch(() => undefined);
+  if (previous !== undefined && previous !== (await lastBuild())) await removeIfUnused(docker.getImage(previous));
 }
 
 /**
@@ -96,8 +92,7 @@ export async function ensureNodeImage(
   };
   // Test runners start their files in parallel, and the projects of one user share the image.
   const lock = path.join(tmpdir(), `coxswain-node-image-${process.getuid?.() ?? ''}`);
-  await withClusterLock(lock, (pid) => progress.note(`Waiting for process ${pid} to get the node image`), provide, {
-    signal: signal,
-  });
+  const onWait = (pid: number): void => progress.note(`Waiting for process ${pid} to get the node image`);
+  await withClusterLock(lock, onWait, provide, { signal });
   return name;
 }

@@ -2,7 +2,7 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { clusterDirectory, volumeMount, volumeName } from './container-config.ts';
-import { unlessMissing } from './engine.ts';
+import { removeIfUnused, unlessMissing } from './engine.ts';
 import { hasImage, officialImage, pullImage } from './pull-image.ts';
 
 /** Runs a command in a temporary container that has the volume, and returns its exit code. */
@@ -34,8 +34,5 @@ export async function removeClusterData(docker: Docker, label: string, used: str
     );
   if (!purge || (await runOnVolume(docker, image, ['rmdir', path.posix.dirname(directory)])) !== 0) return;
   // The engine keeps what a cluster that is being created already uses.
-  await docker
-    .getVolume(volumeName)
-    .remove()
-    .catch(() => undefined);
+  await removeIfUnused(docker.getVolume(volumeName));
 }

@@ -16,6 +16,7 @@ import { sendCall } from '../../service/send-call.ts';
 import { conversionPaths, type Conversion } from './conversion.ts';
 import { copyNodes } from './copy-nodes.ts';
 import { NodeContainer } from './node-container.ts';
+import { removeIfUnused } from '../../drivers/docker/engine.ts';
 
 /** Lists, stops and converts a cluster that has a container for each node. No other command gets to its nodes. */
 export class NodeContainersBackend extends DockerBackend {
@@ -102,10 +103,7 @@ export class NodeContainersBackend extends DockerBackend {
     for (const { Id, Name } of await docker.listNetworks({ filters: labelFilter(label) })) {
       if (Name === containerName(label)) continue;
       // The user's own containers may be connected to it, and Podman counts stopped ones. "delete" tries again.
-      await docker
-        .getNetwork(Id)
-        .remove()
-        .catch(() => undefined);
+      await removeIfUnused(docker.getNetwork(Id));
     }
     for (const { container } of nodes) await container.remove({ force: true, v: true });
   }
