@@ -359,17 +359,13 @@ export class ServiceForwarder implements Runnable {
 
   async #write(): Promise<void> {
     const rows = [...this.#open.values()].map((open): ForwardedPort => {
-      const { service, servicePort, protocol, kind, candidates, address, relayPort, origin, mappedService } = open.plan;
+      const { candidates, targets: _, ...about } = open.plan;
       const port = hostPortOf(open);
       const holders = this.#betterPortHolders(open);
       return {
-        ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
-        ...(address !== undefined && { address }),
-        ...(origin !== undefined && { origin }),
-        ...(mappedService !== undefined && { mappedService }),
-        outsideAddresses: open.plan.outsideAddresses,
+        ...about,
+        wanted: candidates[0] ?? 0,
         ...(port !== undefined && { port }),
-        ...(relayPort !== undefined && { relayPort }),
         ...(holders.length > 0 && { usedBy: Object.fromEntries(holders) }),
       };
     });

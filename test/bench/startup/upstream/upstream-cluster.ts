@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { link, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { must } from '../../../../pkg/base/assert.ts';
-import { SystemClock } from '../../../../pkg/base/clock.ts';
 import { freePort } from '../../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../../../pkg/client/api-client.ts';
 import { configMaps } from '../../../../pkg/client/resources.ts';
@@ -111,7 +110,7 @@ export class UpstreamCluster implements Contender {
     const workers = nodes.slice(1);
     await runKubeadm(control, ['init', '--skip-token-print'], initConfig(control));
     await writeKubeconfig(control, { stateDirectory, driver: this.#driver, progress: new Progress(() => undefined) });
-    const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
+    const client = connectAdmin(stateDirectory);
     if (workers.length === 0) await untaintControlPlanes(client);
     await adaptCorefile(client);
     await installPodNetwork(nodes);
