@@ -58,6 +58,7 @@ import { migrateDisks, prepareDeletion } from './migrations/run-migrations.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
 import { backendOfAnyRelease } from './migrations/unmigrated-backend.ts';
+import { removeFormerBuilds } from './migrations/former-builds.ts';
 
 export type StartOptions = Partial<
   Pick<
@@ -329,6 +330,7 @@ export class LocalCluster {
       await this.#host.progress.phase('nodes deleted', async () => {
         await prepareDeletion(stateDirectory);
         await backend.delete({ purge, keepsSharedImages });
+        if (purge) await removeFormerBuilds(backend, stateDirectory, keepsSharedImages);
       });
       await afterNodes?.();
       if (purge) {

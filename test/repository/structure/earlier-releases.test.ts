@@ -21,7 +21,6 @@ const readers = {
   ],
   'the objects in a container engine': [
     'pkg/cluster/drivers/docker/agent-methods.ts',
-    'pkg/cluster/drivers/docker/engine-objects.ts',
     'pkg/cluster/drivers/docker/image-names.ts',
   ],
   'the add-ons in a checkpoint or a saved cluster': [

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import type { DownOptions } from '../../model/contracts/node.ts';
-import { cacheOf, stateFiles } from '../../model/state/layout.ts';
+import { stateFiles } from '../../model/state/layout.ts';
 import { connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
-import { shortHash, portLabel } from './container-config.ts';
+import { portLabel } from './container-config.ts';
 import { killContainer } from './container-exec.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
 import { removeNodeImages } from './image-names.ts';
@@ -76,16 +76,7 @@ export class EngineObjects {
     await this.forwarder.cleanUp();
     const used = this.rows[0]?.ImageID ?? image;
     if (used !== undefined) await removeClusterData(docker, label, used, purge && !keepsSharedImages);
-    if (purge) await this.#removeBuilds(keepsSharedImages);
+    if (purge && !keepsSharedImages) await removeNodeImages(docker);
     await stateFiles.engine.remove(this.#stateDirectory);
-  }
-
-  async #removeBuilds(keepsImages: boolean): Promise<void> {
-    const { docker } = this.engine;
-    // Release 2.1.0 and older had a builder for each cache.
-    const builder = `coxswain-build-${shortHash(cacheOf(this.#stateDirectory))}`;
-    for (const object of [docker.getContainer(builder), docker.getVolume(builder)])
-      await object.remove({ force: true }).catch(() => undefined);
-    if (!keepsImages) await removeNodeImages(docker);
   }
 }

@@ -1,5 +1,4 @@
 import type Docker from 'dockerode';
-import { formerImageTag } from '../../../base/kubernetes-version.ts';
 import { formerImage, localImage, removeNodeImages } from './image-names.ts';
 
 test("a purge keeps a user's images that extend the node image, and never uses force", async () => {
@@ -14,5 +13,5 @@ test("a purge keeps a user's images that extend the node image, and never uses f
     getImage: (name: string) => ({ remove: async (options?: object) => removed.push(options ?? name) }),
   };
   await removeNodeImages(docker as unknown as Docker);
-  expect(removed).toEqual([localImage, `docker.io/${formerImage}`, 'replaced', `coxswain/base:${formerImageTag}`]);
+  expect(removed).toEqual([localImage, `docker.io/${formerImage}`, 'replaced']);
 });

@@ -6,6 +6,7 @@ import manifest from '../../../../package.json' with { type: 'json' };
 import { formerImageTag } from '../../../base/kubernetes-version.ts';
 import type { Installation } from '../../host/package-directory.ts';
 import { bundleRelease } from '../../rootfs/bundle-files.ts';
+import { removeIfUnused } from './engine.ts';
 
 /** The image that was built last. No public registry can serve this name. */
 export const localImage = 'localhost/coxswain:latest';
@@ -42,8 +43,8 @@ export function nodeImageName(inputs: string, { version, repository = '' }: Mani
 }
 
 /**
- * Removes the node images that no container uses, and the base image of release 2.1.0. A user's image that extends one
- * inherits its label, so the name decides. With force, Podman would also remove the containers of other clusters.
+ * Removes the node images that no container uses. A user's image that extends one inherits its label, so the name
+ * decides. With force, Podman would also remove the containers of other clusters.
  */
 export async function removeNodeImages(docker: Pick<Docker, 'getImage' | 'listImages'>): Promise<void> {
   // Podman puts a registry before a name that has none.
@@ -54,6 +55,5 @@ export async function removeNodeImages(docker: Pick<Docker, 'getImage' | 'listIm
     const tags = RepoTags?.filter((tag) => tag !== '<none>:<none>') ?? [];
     return tags.length === 0 ? [Id] : tags.filter((tag) => own.includes(repositoryOf(tag)));
   });
-  for (const image of [...names, `coxswain/base:${formerImageTag}`].map((name) => docker.getImage(name)))
-    await image.remove().catch(() => undefined);
+  for (const name of names) await removeIfUnused(docker.getImage(name));
 }
