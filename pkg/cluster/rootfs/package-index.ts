@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -87,20 +87,16 @@ export async function fetchIndex(
   const fix = `set ${isSecurity ? 'DEBIAN_SECURITY_MIRROR' : 'DEBIAN_MIRROR'} to an up-to-date mirror`;
   const rejected = (problem: string): ClusterError =>
     new ClusterError('bad-file', `${directory}/InRelease ${problem}`, fix);
-  const work = await mkdtemp(path.join(tmpdir(), 'coxswain-index-'));
-  try {
-    const release = await signedRelease(`${directory}/InRelease`, work, sources);
-    if (release === undefined) return undefined;
-    if (/^Codename: (.*)$/m.exec(release)?.[1] !== suite) throw rejected(`is not the index of Debian ${suite}`);
-    const dateMs = Date.parse(/^Date: (.*)$/m.exec(release)?.[1] ?? '');
-    if (!(dateMs >= (publishedMs[suite] ?? 0))) throw rejected('is older than the packages that Coxswain needs');
-    const listed = listedIndex(release, architecture);
-    if (listed === undefined) throw rejected(`does not list the packages for ${architecture}`);
-    const file = await downloadIndex(directory, listed, /^Acquire-By-Hash: yes$/m.test(release), work, sources);
-    const isXz = listed.path.endsWith('.xz');
-    const index = await (isXz ? readXz(file) : pipeline(createReadStream(file), createGunzip(), text));
-    return { dateMs, packages: parseIndex(index) };
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+  await using work = await mkdtempDisposable(path.join(tmpdir(), 'coxswain-index-'));
+  const release = await signedRelease(`${directory}/InRelease`, work.path, sources);
+  if (release === undefined) return undefined;
+  if (/^Codename: (.*)$/m.exec(release)?.[1] !== suite) throw rejected(`is not the index of Debian ${suite}`);
+  const dateMs = Date.parse(/^Date: (.*)$/m.exec(release)?.[1] ?? '');
+  if (!(dateMs >= (publishedMs[suite] ?? 0))) throw rejected('is older than the packages that Coxswain needs');
+  const listed = listedIndex(release, architecture);
+  if (listed === undefined) throw rejected(`does not list the packages for ${architecture}`);
+  const file = await downloadIndex(directory, listed, /^Acquire-By-Hash: yes$/m.test(release), work.path, sources);
+  const isXz = listed.path.endsWith('.xz');
+  const index = await (isXz ? readXz(file) : pipeline(createReadStream(file), createGunzip(), text));
+  return { dateMs, packages: parseIndex(index) };
 }

@@ -45,18 +45,14 @@ const readsPastEnd = '--ignore-zeros';
 
 /** Returns the position of data.tar.xz in a .deb, which is an ar archive. */
 async function locateData(file: string): Promise<readonly [offset: number, bytes: number]> {
-  const handle = await open(file);
-  try {
-    const header = Buffer.alloc(60);
-    for (let at = 8; (await handle.read(header, 0, 60, at)).bytesRead === 60;) {
-      const bytes = Number(header.toString('latin1', 48, 58));
-      if (header.toString('latin1', 0, 11) === 'data.tar.xz') return [at + 60, bytes];
-      at += 60 + bytes + (bytes % 2);
-    }
-    throw new ClusterError('bad-file', `${file} is not a Debian package`, 'delete it and run the command again');
-  } finally {
-    await handle.close();
+  await using handle = await open(file);
+  const header = Buffer.alloc(60);
+  for (let at = 8; (await handle.read(header, 0, 60, at)).bytesRead === 60;) {
+    const bytes = Number(header.toString('latin1', 48, 58));
+    if (header.toString('latin1', 0, 11) === 'data.tar.xz') return [at + 60, bytes];
+    at += 60 + bytes + (bytes % 2);
   }
+  throw new ClusterError('bad-file', `${file} is not a Debian package`, 'delete it and run the command again');
 }
 
 function archiveMember(name: string, content: Buffer): Buffer {

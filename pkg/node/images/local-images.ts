@@ -87,13 +87,9 @@ export class LocalImages {
   }
 
   async #withRuntime<T>(use: (runtime: NodeRuntime) => Promise<T>): Promise<T> {
-    const runtime = new NodeRuntime(this.#address);
-    try {
-      await runtime.waitForRoot();
-      return await use(runtime);
-    } finally {
-      runtime.close();
-    }
+    using runtime = new NodeRuntime(this.#address);
+    await runtime.waitForRoot();
+    return await use(runtime);
   }
 
   /** The images that the runtime has at the node's first start count as built in. */

@@ -45,7 +45,7 @@ export class ContainerdImageTransfer implements ImageTransfer {
   }
 
   close(): void {
-    this.#client.close();
+    this.#client[Symbol.dispose]();
   }
 
   async inEngine(): Promise<ImageDigests> {
@@ -73,12 +73,12 @@ export class ContainerdImageTransfer implements ImageTransfer {
   }
 
   async #withLease<T>(work: (client: ContainerdClient) => Promise<T>): Promise<T> {
-    const client = new ContainerdClient(this.#setup.socket, randomUUID());
+    using client = new ContainerdClient(this.#setup.socket, randomUUID());
     try {
       await client.createLease(leaseMs);
       return await work(client);
     } finally {
-      await client.releaseLease().finally(() => client.close());
+      await client.releaseLease();
     }
   }
 

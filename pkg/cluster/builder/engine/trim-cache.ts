@@ -92,29 +92,25 @@ async function dropSteps(dockerdSocket: string, steps: readonly CacheEntry[]): P
 export async function trimCache(cache: BuildCache, engine: BuildEngine, bytesMax: number): Promise<void> {
   // An upload is of little use without BuildKit's copy of it, which is as large.
   const uploadedBytes = await cache.locked(() => trimContexts(cache, bytesMax / 2));
-  const client = new ContainerdClient(engine.containerdSocket, randomUUID());
-  try {
-    await removeLeftovers(engine.socket, client);
-    const steps = await listEntries(engine.socket);
-    const images = await listImageEntries(client, engineBlobs(engine.store), engine.untagged.digests);
-    const droppedIds = new Set(entriesToDrop([...steps, ...images], bytesMax - uploadedBytes));
-    const isDropped = ({ id }: CacheEntry): boolean => droppedIds.has(id);
-    if (images.some(isDropped)) {
-      await client.createLease(trimMsMax);
-      for (const { drop } of images.filter(isDropped)) {
-        await drop?.();
-      }
-      // This makes containerd collect its garbage.
-      await client.releaseLease({ sync: true });
+  using client = new ContainerdClient(engine.containerdSocket, randomUUID());
+  await removeLeftovers(engine.socket, client);
+  const steps = await listEntries(engine.socket);
+  const images = await listImageEntries(client, engineBlobs(engine.store), engine.untagged.digests);
+  const droppedIds = new Set(entriesToDrop([...steps, ...images], bytesMax - uploadedBytes));
+  const isDropped = ({ id }: CacheEntry): boolean => droppedIds.has(id);
+  if (images.some(isDropped)) {
+    await client.createLease(trimMsMax);
+    for (const { drop } of images.filter(isDropped)) {
+      await drop?.();
     }
-    await dropSteps(engine.socket, steps.filter(isDropped));
-    const remaining = new Map(
-      [...steps, ...images].filter((entry) => !isDropped(entry)).map(({ id, bytes }) => [id, bytes]),
-    );
-    const storeBytes = [...remaining.values()].reduce((sum, bytes) => sum + bytes, 0);
-    await engine.store.recordBytes(storeBytes);
-    await engine.pool.trimOthers(engine.store, bytesMax - uploadedBytes - storeBytes);
-  } finally {
-    client.close();
+    // This makes containerd collect its garbage.
+    await client.releaseLease({ sync: true });
   }
+  await dropSteps(engine.socket, steps.filter(isDropped));
+  const remaining = new Map(
+    [...steps, ...images].filter((entry) => !isDropped(entry)).map(({ id, bytes }) => [id, bytes]),
+  );
+  const storeBytes = [...remaining.values()].reduce((sum, bytes) => sum + bytes, 0);
+  await engine.store.recordBytes(storeBytes);
+  await engine.pool.trimOthers(engine.store, bytesMax - uploadedBytes - storeBytes);
 }

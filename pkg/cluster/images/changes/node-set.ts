@@ -100,7 +100,7 @@ export class NodeSet {
   /** With `sync`, it waits until what was installed without a name is gone. */
   async close({ sync }: { readonly sync: boolean }): Promise<void> {
     await Promise.allSettled(this.#members.map(async ({ root }) => root?.client.releaseLease({ sync })));
-    for (const { runtime } of this.#members) runtime.close();
+    for (const { runtime } of this.#members) runtime[Symbol.dispose]();
   }
 
   /** Returns the images of each node, by its host name. */

@@ -26,9 +26,12 @@ export interface ImageRecord {
   readonly updatedAt?: { readonly seconds?: number };
 }
 
-export interface Lease {
-  readonly id: string;
+interface Labeled {
   readonly labels?: Labels;
+}
+
+export interface Lease extends Labeled {
+  readonly id: string;
 }
 
 export const snapshotter = 'overlayfs';
@@ -46,7 +49,7 @@ const managedLabels: Labels = { 'io.cri-containerd.image': 'managed' };
  * A client of one containerd. Whatever it creates belongs to its lease, and is garbage as soon as that is released,
  * unless an image refers to it. Methods reject with CriError.
  */
-export class ContainerdClient {
+export class ContainerdClient implements Disposable {
   readonly #channel: CriChannel;
   readonly #lease: string;
   constructor(socket: string, lease = '') {
@@ -55,12 +58,17 @@ export class ContainerdClient {
     this.#channel = new CriChannel(socket, new SystemClock(), { ...containerdServices, metadata });
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#channel.close();
   }
 
   #call<Response = object>(service: string, method: string, request: object): Promise<Response> {
     return this.#channel.call<Response>(service, method, request, timeoutMs);
+  }
+
+  /** Returns undefined if containerd does not have what the request names. */
+  #callIfPresent<Response = object>(service: string, method: string, request: object): Promise<Response | undefined> {
+    return this.#call<Response>(service, method, request).catch(ignoreCriCodes('notFound'));
   }
 
   /** containerd releases the lease by itself after `lifetimeMs`. */
@@ -82,7 +90,7 @@ export class ContainerdClient {
 
   /** With `sync`, it resolves when the garbage is gone. */
   async releaseLease({ id = this.#lease, sync = false } = {}): Promise<void> {
-    await this.#call('leases.v1.Leases', 'Delete', { id, sync }).catch(ignoreCriCodes('notFound'));
+    await this.#callIfPresent('leases.v1.Leases', 'Delete', { id, sync });
   }
 
   /** Keeps a blob or a snapshot, and everything that it refers to, for as long as the lease exists. */
@@ -93,9 +101,7 @@ export class ContainerdClient {
 
   /** Returns undefined if containerd does not have the blob. */
   async blobLabels(digest: string): Promise<Labels | undefined> {
-    const response = await this.#call<{ readonly info?: { readonly labels?: Labels } }>('content.v1.Content', 'Info', {
-      digest,
-    }).catch(ignoreCriCodes('notFound'));
+    const response = await this.#callIfPresent<{ readonly info?: Labeled }>('content.v1.Content', 'Info', { digest });
     return response && (response.info?.labels ?? {});
   }
 
@@ -113,18 +119,13 @@ export class ContainerdClient {
   }
 
   async hasSnapshot(key: string): Promise<boolean> {
-    const response = await this.#call('snapshots.v1.Snapshots', 'Stat', { snapshotter, key }).catch(
-      ignoreCriCodes('notFound'),
-    );
-    return response !== undefined;
+    return (await this.#callIfPresent('snapshots.v1.Snapshots', 'Stat', { snapshotter, key })) !== undefined;
   }
 
   /** Returns 0 if there is no such snapshot. The size does not include its parents. */
   async snapshotBytes(key: string): Promise<number> {
-    const usage = await this.#call<{ readonly size?: number }>('snapshots.v1.Snapshots', 'Usage', {
-      snapshotter,
-      key,
-    }).catch(ignoreCriCodes('notFound'));
+    const request = { snapshotter, key };
+    const usage = await this.#callIfPresent<{ readonly size?: number }>('snapshots.v1.Snapshots', 'Usage', request);
     return Number(usage?.size ?? 0);
   }
 
@@ -162,11 +163,7 @@ export class ContainerdClient {
 
   /** Returns the manifest or index that an image name refers to. */
   async imageTarget(name: string): Promise<Descriptor | undefined> {
-    const response = await this.#call<{ readonly image?: { readonly target?: Descriptor } }>(
-      'images.v1.Images',
-      'Get',
-      { name },
-    ).catch(ignoreCriCodes('notFound'));
+    const response = await this.#callIfPresent<{ readonly image?: ImageRecord }>('images.v1.Images', 'Get', { name });
     return response?.image?.target;
   }
 
@@ -190,7 +187,7 @@ export class ContainerdClient {
   async removeImages(names: readonly string[], { sync = true } = {}): Promise<void> {
     for (const name of names) {
       const request = { name, sync: sync && name === names.at(-1) };
-      await this.#call('images.v1.Images', 'Delete', request).catch(ignoreCriCodes('notFound'));
+      await this.#callIfPresent('images.v1.Images', 'Delete', request);
     }
   }
 }

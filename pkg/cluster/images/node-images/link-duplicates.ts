@@ -33,20 +33,12 @@ async function largeFiles(file: string): Promise<readonly LargeFile[]> {
 async function haveSameContent(a: string, b: string, buffers: readonly [Buffer, Buffer]): Promise<boolean> {
   const read = async (handle: FileHandle, buffer: Buffer): Promise<Buffer> =>
     buffer.subarray(0, (await handle.read(buffer, 0, buffer.length)).bytesRead);
-  const first = await open(a);
-  try {
-    const second = await open(b);
-    try {
-      for (;;) {
-        const [left, right] = await Promise.all([read(first, buffers[0]), read(second, buffers[1])]);
-        if (!left.equals(right)) return false;
-        if (left.length === 0) return true;
-      }
-    } finally {
-      await second.close();
-    }
-  } finally {
-    await first.close();
+  await using first = await open(a);
+  await using second = await open(b);
+  for (;;) {
+    const [left, right] = await Promise.all([read(first, buffers[0]), read(second, buffers[1])]);
+    if (!left.equals(right)) return false;
+    if (left.length === 0) return true;
   }
 }
 

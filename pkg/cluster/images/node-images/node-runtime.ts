@@ -44,7 +44,7 @@ const timeoutMs = 60_000;
 const startMsMax = 30_000;
 
 /** The images of one node. Methods reject with CriError. */
-export class NodeRuntime {
+export class NodeRuntime implements Disposable {
   readonly hostname: string;
   /** Undefined if the runtime is Docker. */
   readonly containerd: ContainerdClient | undefined;
@@ -61,9 +61,9 @@ export class NodeRuntime {
     this.#cri = new CriChannel(socket, new SystemClock());
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#cri.close();
-    this.containerd?.close();
+    this.containerd?.[Symbol.dispose]();
   }
 
   /**

@@ -86,28 +86,22 @@ async function tryInstall(image: StoredImage, stores: BlobStores, sharing: Layer
   return undefined;
 }
 
-/** Calls `use` with the roots of the running nodes that can share their layers. */
-async function withDonors(
+/** Returns the roots of the running nodes that can share their layers. Disposing of `leases` disconnects from them. */
+async function connectDonors(
   nodes: readonly RuntimeAddress[],
   lease: string,
-  use: (donors: readonly ContainerdRoot[]) => Promise<void>,
-): Promise<void> {
-  const runtimes = nodes.map((node) => new NodeRuntime(node, lease));
-  const connect = async (runtime: NodeRuntime): Promise<ContainerdRoot | undefined> => {
-    const root = await runtime.waitForRoot();
+  leases: AsyncDisposableStack,
+): Promise<readonly ContainerdRoot[]> {
+  const connect = async (node: RuntimeAddress): Promise<ContainerdRoot | undefined> => {
+    const root = await leases.use(new NodeRuntime(node, lease)).waitForRoot();
     if (root?.layerStore === undefined) return undefined;
     await root.client.createLease(leaseLifetimeMs);
+    leases.defer(() => root.client.releaseLease().catch(() => undefined));
     return root;
   };
   // Sharing only saves space and time.
-  const roots = await Promise.all(runtimes.map((runtime) => connect(runtime).catch(() => undefined)));
-  const donors = roots.filter((root) => root !== undefined);
-  try {
-    await use(donors);
-  } finally {
-    await Promise.allSettled(donors.map(({ client }) => client.releaseLease()));
-    for (const runtime of runtimes) runtime.close();
-  }
+  const roots = await Promise.all(nodes.map((node) => connect(node).catch(() => undefined)));
+  return roots.filter((root) => root !== undefined);
 }
 
 async function fillTemplate(
@@ -123,38 +117,29 @@ async function fillTemplate(
   await withTemporaryContainerd(directory, async ({ run, socket, root }) => {
     await run(['ln', '-s', path.resolve(layerStore), layerStoreOnNode]);
     if (treeStore !== undefined) await run(['ln', '-s', treeStore, treeStoreOnNode]);
-    const client = new ContainerdClient(socket, lease);
-    try {
-      await client.createLease(leaseLifetimeMs);
-      await withDonors(rows.length === 0 ? [] : runningNodes(), lease, async (donors) => {
-        const sharing = {
-          targets: [{ client, directory: root, layerStore, treeStore }],
-          donors,
-          isTemplate: true,
-          run,
-          progress,
-        };
-        const failedDigests = new Set<string>();
-        for (const row of rows) {
-          const image = stores.image(row);
-          if (image === undefined) await rejectIncomplete(row, stores, warn);
-          else if (!failedDigests.has(targetOfImage(image).digest)) {
-            const problem = await tryInstall(image, stores, sharing);
-            if (problem !== undefined) {
-              failedDigests.add(targetOfImage(image).digest);
-              warn(`the nodes start without an image: ${problem}`);
-            }
-          }
+    using client = new ContainerdClient(socket, lease);
+    await client.createLease(leaseLifetimeMs);
+    await using leases = new AsyncDisposableStack();
+    const donors = await connectDonors(rows.length === 0 ? [] : runningNodes(), lease, leases);
+    const targets = [{ client, directory: root, layerStore, treeStore }];
+    const sharing = { targets, donors, isTemplate: true, run, progress };
+    const failedDigests = new Set<string>();
+    for (const row of rows) {
+      const image = stores.image(row);
+      if (image === undefined) await rejectIncomplete(row, stores, warn);
+      else if (!failedDigests.has(targetOfImage(image).digest)) {
+        const problem = await tryInstall(image, stores, sharing);
+        if (problem !== undefined) {
+          failedDigests.add(targetOfImage(image).digest);
+          warn(`the nodes start without an image: ${problem}`);
         }
-      });
-      for (const { from, to } of aliases) {
-        const target = await client.imageTarget(from);
-        if (target !== undefined) await client.setImage(to, target);
       }
-      await client.releaseLease({ sync: true });
-    } finally {
-      client.close();
     }
+    for (const { from, to } of aliases) {
+      const target = await client.imageTarget(from);
+      if (target !== undefined) await client.setImage(to, target);
+    }
+    await client.releaseLease({ sync: true });
   });
 }
 

@@ -53,18 +53,15 @@ export async function sharePull({ digest, node, otherNodes, layout, run }: Share
   );
   if (donorAddress === undefined) return;
   const lease = `shared-pull-${randomUUID()}`;
-  const runtimes = [node, donorAddress].map((address) => new NodeRuntime(address, lease));
-  try {
-    const [target, donor] = await Promise.all(runtimes.map((runtime) => runtime.waitForRoot()));
-    if (target === undefined || donor === undefined) return;
-    const stores = new BlobStores([storeOfNode(donorAddress), ...blobDirectories(layout)]);
-    const image = await waitUntilUnpacked(donor, stores, digest);
-    if (image === undefined) return;
-    await Promise.all([target, donor].map(({ client }) => client.createLease(leaseLifetimeMs)));
-    await installContent(image, stores, { targets: [target], donors: [donor], run }).finally(() =>
-      donor.client.releaseLease(),
-    );
-  } finally {
-    for (const runtime of runtimes) runtime.close();
-  }
+  using targetRuntime = new NodeRuntime(node, lease);
+  using donorRuntime = new NodeRuntime(donorAddress, lease);
+  const [target, donor] = await Promise.all([targetRuntime.waitForRoot(), donorRuntime.waitForRoot()]);
+  if (target === undefined || donor === undefined) return;
+  const stores = new BlobStores([storeOfNode(donorAddress), ...blobDirectories(layout)]);
+  const image = await waitUntilUnpacked(donor, stores, digest);
+  if (image === undefined) return;
+  await Promise.all([target, donor].map(({ client }) => client.createLease(leaseLifetimeMs)));
+  await installContent(image, stores, { targets: [target], donors: [donor], run }).finally(() =>
+    donor.client.releaseLease(),
+  );
 }

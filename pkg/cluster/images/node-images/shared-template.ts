@@ -51,17 +51,13 @@ function blobsByChainId(layoutDirectory: string): ReadonlyMap<string, string> {
 async function blobsBySnapshot(directory: string, layout: string): Promise<ReadonlyMap<string, string>> {
   const blobs = new Map<string, string>();
   await withTemporaryContainerd(directory, async ({ socket, root }) => {
-    const client = new ContainerdClient(socket, 'shared-template');
-    try {
-      await client.createLease(leaseLifetimeMs);
-      for (const [chainId, digest] of blobsByChainId(layout)) {
-        const { entry } = layerLocation({ client, directory: root }, await client.createSnapshot('View', chainId));
-        blobs.set(path.basename(entry), digest);
-      }
-      await client.releaseLease({ sync: true });
-    } finally {
-      client.close();
+    using client = new ContainerdClient(socket, 'shared-template');
+    await client.createLease(leaseLifetimeMs);
+    for (const [chainId, digest] of blobsByChainId(layout)) {
+      const { entry } = layerLocation({ client, directory: root }, await client.createSnapshot('View', chainId));
+      blobs.set(path.basename(entry), digest);
     }
+    await client.releaseLease({ sync: true });
   });
   return blobs;
 }

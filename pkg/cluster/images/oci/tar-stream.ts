@@ -38,14 +38,10 @@ export async function* tarStream(
 }
 
 async function* copyFile(name: string, source: string, mode: number, mtime: Date): AsyncGenerator<Buffer> {
-  const handle = await open(source);
-  try {
-    const { size } = await handle.stat();
-    yield encodeHeader({ path: name, type: 'File', mode, size }, mtime);
-    if (size > 0)
-      yield* handle.createReadStream({ autoClose: false, end: size - 1, highWaterMark: Math.min(size, 2 ** 20) });
-    if (size % tarBlockBytes > 0) yield tarPadding(size);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(source);
+  const { size } = await handle.stat();
+  yield encodeHeader({ path: name, type: 'File', mode, size }, mtime);
+  if (size > 0)
+    yield* handle.createReadStream({ autoClose: false, end: size - 1, highWaterMark: Math.min(size, 2 ** 20) });
+  if (size % tarBlockBytes > 0) yield tarPadding(size);
 }

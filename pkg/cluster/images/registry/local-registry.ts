@@ -168,17 +168,13 @@ export class LocalRegistry implements Runnable {
       throw new RegistryError(416, 'BLOB_UPLOAD_INVALID', `the next chunk must begin at byte ${upload.size}`);
     upload.isReceiving = true;
     try {
-      const file = await open(path.join(this.#uploadsDirectory, id), 'a');
-      try {
-        for await (const chunk of request as AsyncIterable<Buffer>) {
-          await file.appendFile(chunk);
-          upload.hash.update(chunk);
-          upload.size += chunk.length;
-        }
-        if (isLast) await file.sync();
-      } finally {
-        await file.close();
+      await using file = await open(path.join(this.#uploadsDirectory, id), 'a');
+      for await (const chunk of request as AsyncIterable<Buffer>) {
+        await file.appendFile(chunk);
+        upload.hash.update(chunk);
+        upload.size += chunk.length;
       }
+      if (isLast) await file.sync();
     } catch (err) {
       // The file may end in a part of a chunk that the hash has not seen.
       await this.#drop(id);

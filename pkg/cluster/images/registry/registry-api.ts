@@ -76,22 +76,18 @@ export async function sendContent(
     response.flushHeaders();
     return pipeline(content.chunks, response);
   }
-  const file = await open(content.file);
-  try {
-    const { size } = await file.stat();
-    const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(request.headers.range ?? '') ?? [];
-    const [start, end] = [Number(first ?? 0), Math.min(Number(last || Infinity), size - 1)];
-    if (first !== undefined && start > end) throw new RegistryError(416, 'RANGE_INVALID', 'invalid range');
-    const headers: OutgoingHttpHeaders = {
-      'content-type': content.mediaType ?? 'application/octet-stream',
-      'content-length': end - start + 1,
-      'docker-content-digest': content.digest,
-      ...(first !== undefined && { 'content-range': `bytes ${start}-${end}/${size}` }),
-    };
-    response.writeHead(first === undefined ? 200 : 206, headers);
-    if (request.method === 'HEAD' || size === 0) response.end();
-    else await pipeline(file.createReadStream({ start, end, autoClose: false, highWaterMark: 256 * 1024 }), response);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(content.file);
+  const { size } = await file.stat();
+  const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(request.headers.range ?? '') ?? [];
+  const [start, end] = [Number(first ?? 0), Math.min(Number(last || Infinity), size - 1)];
+  if (first !== undefined && start > end) throw new RegistryError(416, 'RANGE_INVALID', 'invalid range');
+  const headers: OutgoingHttpHeaders = {
+    'content-type': content.mediaType ?? 'application/octet-stream',
+    'content-length': end - start + 1,
+    'docker-content-digest': content.digest,
+    ...(first !== undefined && { 'content-range': `bytes ${start}-${end}/${size}` }),
+  };
+  response.writeHead(first === undefined ? 200 : 206, headers);
+  if (request.method === 'HEAD' || size === 0) response.end();
+  else await pipeline(file.createReadStream({ start, end, autoClose: false, highWaterMark: 256 * 1024 }), response);
 }

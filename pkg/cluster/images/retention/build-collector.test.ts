@@ -11,7 +11,13 @@ test('replaced builds are collected less and less often, until a container of on
   const clock = new VirtualClock();
   const stopping = new AbortController();
   const running = new Set(['old']);
-  const node = { runningImages: async () => running, images: jest.fn(), removeBuild: jest.fn(), close: jest.fn() };
+  const close = jest.fn();
+  const node = {
+    runningImages: async () => running,
+    images: jest.fn(),
+    removeBuild: jest.fn(),
+    [Symbol.dispose]: close,
+  };
   const options: BuildCollectorOptions = {
     places: { layout: '', saved: '', replaced: '', checkpoints: '', pushed: '', nodes: '' },
     connect: jest.fn(() => [node]),
@@ -32,5 +38,5 @@ test('replaced builds are collected less and less often, until a container of on
   expect(seconds.slice(7)).toEqual([132, 134, 138]);
   stopping.abort();
   await done;
-  expect(options.connect).toHaveBeenCalledTimes(node.close.mock.calls.length);
+  expect(options.connect).toHaveBeenCalledTimes(close.mock.calls.length);
 });

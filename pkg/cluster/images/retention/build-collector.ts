@@ -8,7 +8,7 @@ import { collectBuilds, readReplacedBuilds, type BuildHolder, type ReplacedBuild
 export interface BuildCollectorOptions {
   readonly places: ImagePlaces;
   /** Connects to all nodes of the cluster. */
-  readonly connect: () => readonly (BuildHolder & { close(): void })[];
+  readonly connect: () => readonly (BuildHolder & Disposable)[];
   readonly listUsers: () => Promise<readonly ImageUser[]>;
 }
 
@@ -48,19 +48,16 @@ export class BuildCollector implements Runnable {
 
   async #check(builds: readonly ReplacedBuild[]): Promise<void> {
     const { places, connect, listUsers } = this.#options;
-    const nodes = connect();
-    try {
-      const running = await Promise.all(nodes.map((node) => node.runningImages()));
-      const situation = JSON.stringify(builds.map(({ id }) => [id, running.map((images) => images.has(id))]));
-      const nowMs = this.#deps.clock.monotonicMs();
-      if (situation !== this.#situation) this.#intervalMs = checkIntervalMs;
-      else if (nowMs < this.#nextCollectionMs) return;
-      this.#situation = situation;
-      this.#nextCollectionMs = nowMs + this.#intervalMs;
-      this.#intervalMs = Math.min(2 * this.#intervalMs, collectionIntervalMsMax);
-      await collectBuilds(places, builds, nodes, await listUsers());
-    } finally {
-      for (const node of nodes) node.close();
-    }
+    using connections = new DisposableStack();
+    const nodes = connect().map((node) => connections.use(node));
+    const running = await Promise.all(nodes.map((node) => node.runningImages()));
+    const situation = JSON.stringify(builds.map(({ id }) => [id, running.map((images) => images.has(id))]));
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (situation !== this.#situation) this.#intervalMs = checkIntervalMs;
+    else if (nowMs < this.#nextCollectionMs) return;
+    this.#situation = situation;
+    this.#nextCollectionMs = nowMs + this.#intervalMs;
+    this.#intervalMs = Math.min(2 * this.#intervalMs, collectionIntervalMsMax);
+    await collectBuilds(places, builds, nodes, await listUsers());
   }
 }

@@ -28,7 +28,7 @@ class FakeNode {
   removeBuild = async (names: readonly string[], imageId: string | undefined) => {
     this.removed.push(...names, ...(imageId === undefined ? [] : [imageId]));
   };
-  close = () => undefined;
+  [Symbol.dispose] = () => undefined;
 }
 
 test.each([

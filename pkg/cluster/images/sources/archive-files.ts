@@ -91,14 +91,12 @@ async function listMembers(handle: FileHandle, file: string): Promise<SourceFile
  * undefined if the archive is unusual or invalid. `readArchive` then reads it, or explains what is wrong.
  */
 export async function indexArchive(file: string): Promise<SourceFiles | undefined> {
-  const handle = await open(file);
+  await using handle = await open(file);
   try {
     return await listMembers(handle, file);
   } catch (err) {
     if (err instanceof TarError) return undefined;
     throw err;
-  } finally {
-    await handle.close();
   }
 }
 
