@@ -7,7 +7,7 @@ import { closeServer, listen } from '../../base/http/listen.ts';
 import type { NetworkSettings } from '../model/config/cluster-settings.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
 import { fullImageName } from '../images/oci/layout-index.ts';
-import { hostCredentials, hostLogins } from '../images/outbound/host-credentials.ts';
+import { hostCredentials, hostLogins, hubServer } from '../images/outbound/host-credentials.ts';
 import { mirrorApi } from '../images/outbound/hosts-files.ts';
 import { registryListener } from '../images/registry/registry-api.ts';
 import type { BuildRequest } from './build-request.ts';
@@ -16,7 +16,6 @@ import { dockerfileImages } from './dockerfile/dockerfile-images.ts';
 import { withShortPath } from './socket-paths.ts';
 
 export const loginSocket = 'logins.sock';
-const dockerHubServer = 'https://index.docker.io/v1/';
 
 export interface LoginSources extends Pick<BuildRequest, 'logins'> {
   readonly network: Pick<NetworkSettings, 'offline' | 'mirrors'>;
@@ -38,7 +37,7 @@ export async function withHostLogins(request: BuildRequest, env: Environment): P
 
 /** Returns the response of a credential helper. A mirror receives the credentials of its registry. */
 async function findLogin(server: string, { network, env, logins }: LoginSources): Promise<object> {
-  const host = server === dockerHubServer ? 'docker.io' : server;
+  const host = server === hubServer ? 'docker.io' : server;
   const mirror = network.mirrors.find((each) => mirrorApi(each).host === host);
   if (network.offline && mirror === undefined) {
     return {};

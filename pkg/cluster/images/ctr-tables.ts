@@ -1,5 +1,6 @@
 /** Parses the tables that `ctr images` prints. Their first columns are REF TYPE DIGEST. */
-import { nameAnnotation, type LayoutImage } from './oci/layout-index.ts';
+import type { LayoutImage } from './oci/layout-index.ts';
+import { namedRow } from './oci/image-archives.ts';
 
 function rowsOf(table: string): readonly (readonly string[])[] {
   const lines = table.split('\n').slice(1);
@@ -10,11 +11,7 @@ function rowsOf(table: string): readonly (readonly string[])[] {
 export function listedImages(table: string): readonly LayoutImage[] {
   return rowsOf(table)
     .filter(([name = '', , digest = '']) => digest.startsWith('sha256:') && !name.startsWith('sha256:'))
-    .map(([name = '', mediaType = '', digest = '']) => ({
-      mediaType,
-      digest,
-      annotations: { [nameAnnotation]: name },
-    }));
+    .map(([name = '', mediaType = '', digest = '']) => namedRow(name, { mediaType, digest }));
 }
 
 /** Returns the images in the output of `ctr images check` that are incomplete or not unpacked. */

@@ -26,7 +26,7 @@ import {
   newWorkDirectory,
   removeWorkDirectory,
 } from './changes/work-directory.ts';
-import { allImages, clusterBlobStores, userImages, type ImagePlaces } from './store/cluster-images.ts';
+import { allImages, clusterBlobStores, userImages } from './store/cluster-images.ts';
 import { dockerArchive, namedRow } from './oci/image-archives.ts';
 import type { ImageSource } from './sources/image-source.ts';
 import type { NameRestoration } from './retention/checkpoint-images.ts';
@@ -40,7 +40,7 @@ import {
   type LayoutImage,
 } from './oci/layout-index.ts';
 import { findImages, listImages, type ListedImage } from './list-images.ts';
-import { loadedImage, stageImages, type LoadedImage } from './load-images.ts';
+import { stageImages, type LoadedImage } from './load-images.ts';
 import { OciLayout, type StoredLayer } from './oci/oci-layout.ts';
 import { hostPlatform } from './oci/oci.ts';
 import { removeUnusedLayers, type RunAsNodeRoot } from './shared-layers/layer-store.ts';
@@ -50,16 +50,13 @@ import { freedBytes, unusedImages, withoutCheckpointed, type PrunedImages } from
 import { knownBlobs, type KnownBlobs } from './sources/staging.ts';
 
 /** A cluster's files and running nodes. */
-export interface ImageHost {
-  readonly places: ImagePlaces;
+export interface ImageHost extends Pick<ChangeContext, 'places' | 'listUsers'> {
   /** There are none before the cluster is created. */
   readonly nodes: readonly ImageNode[];
   readonly hasStoppedNodes?: boolean;
   readonly run: RunAsNodeRoot;
   /** Starts a process that cleans up if this one is killed, and returns the function that ends it. */
   readonly startJanitor?: ((workDirectory: string) => () => void) | undefined;
-  /** Rejects if the API server does not respond. */
-  readonly listUsers: () => Promise<readonly ImageUser[]>;
   /** Returns what the registry has under a name. A loaded image is served for as long as that stays the same. */
   readonly registryDigest?: (name: string) => Promise<string | undefined>;
   readonly env: Environment;
@@ -74,10 +71,7 @@ export interface RemovedImage {
 
 type Progress = (detail: string) => void;
 
-/** What one command works with. */
-interface Work extends ChangeContext {
-  readonly directory: string;
-}
+const noProgress: Progress = () => undefined;
 
 /**
  * Several commands can run at once, but not while the cluster is started, stopped or saved. Each reads and unpacks its
@@ -98,7 +92,7 @@ export class ImageManager {
     return this.#host.hasStoppedNodes !== true && abandonedWorkDirectories(this.#cache).length > 0;
   }
 
-  async #withWork<T>(progress: Progress, use: (work: Work) => Promise<T>): Promise<T> {
+  async #withWork<T>(progress: Progress, use: (work: ChangeContext) => Promise<T>): Promise<T> {
     const { places, listUsers, run, signal, startJanitor } = this.#host;
     if (!existsSync(path.join(places.layout, 'index.json'))) {
       throw new ClusterError(
@@ -128,12 +122,12 @@ export class ImageManager {
   }
 
   /** Runs `change` alone, after it has dealt with what killed commands have left. */
-  #locked<T>(work: Work, change: () => Promise<T>): Promise<T> {
+  #locked<T>(work: ChangeContext, change: () => Promise<T>): Promise<T> {
     return new OciLayout(work.places.layout).withLock(async () => {
-      for (const abandoned of abandonedWorkDirectories(this.#cache)) {
+      for (const directory of abandonedWorkDirectories(this.#cache)) {
         // A change that cannot be finished must not keep all later commands from working.
-        const finishing = hasJournal(abandoned) ? finishChange(work, abandoned) : Promise.resolve();
-        await finishing.finally(() => removeWorkDirectory(abandoned));
+        const finishing = hasJournal(directory) ? finishChange({ ...work, directory }) : Promise.resolve();
+        await finishing.finally(() => removeWorkDirectory(directory));
       }
       this.#host.signal?.throwIfAborted();
       return change();
@@ -144,7 +138,7 @@ export class ImageManager {
   async settle(): Promise<void> {
     const hasBuilds = readReplacedBuilds(this.#host.places.replaced).length > 0;
     if (this.#host.hasStoppedNodes === true || (!hasBuilds && !this.#hasAbandonedWork)) return;
-    await this.#withWork(() => undefined, collectReplacedBuilds);
+    await this.#withWork(noProgress, collectReplacedBuilds);
   }
 
   #knownBlobs(): KnownBlobs {
@@ -164,12 +158,12 @@ export class ImageManager {
       const findPresent = (name: string, id: string): Promise<StagedImage | undefined> => this.#present(work, name, id);
       const options = { known: this.#knownBlobs(), findPresent, architecture, env, signal, progress };
       const images = await stageImages(work.directory, sources, options);
-      return this.#add(work, images, architecture);
+      return this.#add(work, images);
     });
   }
 
   /** Returns an engine's image if the cluster has it under the same name. Exporting it again could take minutes. */
-  async #present(work: Work, name: string, id: string): Promise<StagedImage | undefined> {
+  async #present(work: ChangeContext, name: string, id: string): Promise<StagedImage | undefined> {
     const stores = clusterBlobStores(work.places);
     const row = userImages(work.places).find((each) => imageName(each) === name);
     const image = row && stores.image(row);
@@ -177,15 +171,15 @@ export class ImageManager {
     return { ...(await this.#stageStored(work, image)), isPulled: row !== undefined && isPulledImage(row) };
   }
 
-  async #stageStored(work: Work, image: StoredImage): Promise<StagedImage> {
+  async #stageStored(work: ChangeContext, image: StoredImage): Promise<StagedImage> {
     const stores = clusterBlobStores(work.places);
-    await holdBlobs(work.directory, image, stores);
+    await holdBlobs(work.directory, [image], stores);
     return { ...image, architecture: stores.architecture(image) };
   }
 
-  async #add(work: Work, staged: readonly StagedImage[], architecture: string): Promise<readonly LoadedImage[]> {
+  async #add(work: ChangeContext, staged: readonly StagedImage[]): Promise<readonly LoadedImage[]> {
     const { registryDigest } = this.#host;
-    const stores = storesWithWork(work.places, work.directory);
+    const stores = storesWithWork(work);
     const rowFor = async (image: StagedImage): Promise<LayoutImage> =>
       image.isPulled === true
         ? markPulled(loadedRow(image, undefined))
@@ -198,24 +192,22 @@ export class ImageManager {
       await work.nodes.install(image, stores, work.progress);
     }
     const rows = await lookingUp;
-    const before = await this.#locked(work, () => changeImages(work, work.directory, rows.map(imageName), rows));
+    const before = await this.#locked(work, () => changeImages(work, rows.map(imageName), rows));
     return staged.map((image) => {
       const hadOther = [...before].filter(([, images]) =>
         images.some(({ id, tags }) => tags.includes(image.name) && id !== ids.get(image.name)),
       );
-      return loadedImage(
-        image,
-        hadOther.map(([hostname]) => hostname),
-        architecture,
-      );
+      return {
+        name: image.name,
+        digest: targetOfImage(image).digest,
+        replacedOn: hadOther.map(([hostname]) => hostname),
+        ...(image.architecture !== hostPlatform().architecture && { foreignArchitecture: image.architecture }),
+      };
     });
   }
 
   list(): Promise<readonly ListedImage[]> {
-    return this.#withWork(
-      () => undefined,
-      async (work) => listImages(work.places, await work.nodes.images()),
-    );
+    return this.#withWork(noProgress, async (work) => listImages(work.places, await work.nodes.images()));
   }
 
   /** Writes a built-in or loaded image to an archive for `docker load`, in which it has the name `tag`. */
@@ -248,13 +240,13 @@ export class ImageManager {
           advice`load the image with ${coxswain('load')}, and tag it again`,
         );
       }
-      const [tagged] = await this.#add(work, [await this.#stageStored(work, image)], hostPlatform().architecture);
+      const [tagged] = await this.#add(work, [await this.#stageStored(work, image)]);
       return must(tagged, 'one image was added');
     });
   }
 
   /** Returns the digest of an image that a script has imported on a node, which gives it no name with a digest. */
-  async #targetOnNodes({ nodes }: Work, name: string): Promise<string> {
+  async #targetOnNodes({ nodes }: ChangeContext, name: string): Promise<string> {
     const targets = await Promise.all(nodes.runtimes.map(async ({ containerd }) => containerd?.imageTarget(name)));
     return targets.find((target) => target !== undefined)?.digest ?? '';
   }
@@ -268,7 +260,7 @@ export class ImageManager {
         const images = references.flatMap((reference) => removableImages(listed, reference));
         if (!force && work.nodes.runtimes.length > 0) rejectUsedImages(images, await this.#usersForRemoval());
         const names = [...new Set(images.map(({ name }) => name))];
-        await changeImages(work, work.directory, names, []);
+        await changeImages(work, names, []);
         const neededIds = new Set(readReplacedBuilds(work.places.replaced).map(({ id }) => id));
         return names.map((name) => ({
           name,
@@ -287,7 +279,7 @@ export class ImageManager {
         const unused = unusedImages(listed, await listUsers());
         const bytes = freedBytes(listed, withoutCheckpointed(unused, work.places), clusterBlobStores(work.places));
         const names = [...new Set(unused.map(({ name }) => name))];
-        if (names.length > 0) await changeImages({ ...work, listUsers }, work.directory, names, []);
+        if (names.length > 0) await changeImages({ ...work, listUsers }, names, []);
         return { names, bytes };
       });
     });
@@ -295,10 +287,7 @@ export class ImageManager {
 
   /** Does the part of a rollback that changes images. */
   restoreNames(restoration: NameRestoration): Promise<void> {
-    return this.#withWork(
-      () => undefined,
-      (work) => this.#locked(work, () => restoreNames(work, work.directory, restoration)),
-    );
+    return this.#withWork(noProgress, (work) => this.#locked(work, () => restoreNames(work, restoration)));
   }
 
   #usersForRemoval(): Promise<readonly ImageUser[]> {

@@ -1,14 +1,12 @@
 /** The parts of a load that do not depend on where the cluster is. */
 import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import type { Environment } from '../host/host-user.ts';
-import { targetOfImage } from './oci/blob-stores.ts';
 import { abandonedWorkDirectories, newWorkDirectory, removeWorkDirectory } from './changes/work-directory.ts';
 import { engineReferenceOf, inspectEngineImage, withoutPrefix, type ImageSource } from './sources/image-source.ts';
 import { fullImageName } from './oci/layout-index.ts';
 import { OciLayout } from './oci/oci-layout.ts';
 import { formatBytes } from './oci/oci.ts';
-import { readImages, type StagedImage } from './sources/read-images.ts';
+import { readImages, type ReadOptions, type StagedImage } from './sources/read-images.ts';
 import { Staging, type KnownBlobs } from './sources/staging.ts';
 
 export interface LoadedImage {
@@ -22,14 +20,10 @@ export interface LoadedImage {
   readonly foreignArchitecture?: string;
 }
 
-export interface StageOptions {
+export interface StageOptions extends Pick<ReadOptions, 'architecture' | 'env' | 'signal'> {
   readonly known: KnownBlobs;
   /** Returns the image if the cluster has it under this name and ID. */
   readonly findPresent?: (name: string, id: string) => Promise<StagedImage | undefined>;
-  /** The nodes' architecture, in GOARCH notation. */
-  readonly architecture: string;
-  readonly env: Environment;
-  readonly signal?: AbortSignal | undefined;
   readonly progress: (detail: string) => void;
 }
 
@@ -101,12 +95,6 @@ export async function withStagedImages<T>(
   } finally {
     await removeWorkDirectory(directory);
   }
-}
-
-export function loadedImage(image: StagedImage, replacedOn: readonly string[], nodeArchitecture: string): LoadedImage {
-  const { name, architecture } = image;
-  const loaded = { name, digest: targetOfImage(image).digest, replacedOn };
-  return architecture === nodeArchitecture ? loaded : { ...loaded, foreignArchitecture: architecture };
 }
 
 /** Returns what `coxswain load` prints. */

@@ -5,8 +5,8 @@ import path from 'node:path';
 import { listDirectory, readValue } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
 import { currentRootfs, hasUsableRootfs } from '../host/rootfs.ts';
-import { isComponentImage } from '../images/store/built-in-images.ts';
-import { imageName, loadedAnnotation } from '../images/oci/layout-index.ts';
+import { isBuiltComponent } from '../images/store/built-in-images.ts';
+import { imageName } from '../images/oci/layout-index.ts';
 import { OciLayout } from '../images/oci/oci-layout.ts';
 import { cacheFiles } from '../model/state/layout.ts';
 import { hasBuildFor, hasSharedBuild, takeSharedCache, type Sharing } from './shared-cache.ts';
@@ -50,10 +50,7 @@ async function adoptImages(source: OciLayout, target: OciLayout): Promise<void> 
     const images = await source.refs();
     await target.copyImages(source, images);
     const names = new Set(images.map(imageName));
-    await target.removeRefs((image) => {
-      const isLoaded = image.annotations?.[loadedAnnotation] !== undefined;
-      return !isLoaded && isComponentImage(imageName(image)) && !names.has(imageName(image));
-    });
+    await target.removeRefs((image) => isBuiltComponent(image) && !names.has(imageName(image)));
     await target.writeIndex();
   });
 }

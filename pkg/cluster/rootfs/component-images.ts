@@ -10,10 +10,10 @@ import {
 } from '../../base/kubernetes-version.ts';
 import { zoneDirectory } from '../../base/time-zones/system-zones.ts';
 import { Layer } from '../images/oci/layer.ts';
-import { imageName, loadedAnnotation, type LayoutImage } from '../images/oci/layout-index.ts';
+import { imageName, type LayoutImage } from '../images/oci/layout-index.ts';
 import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci/oci-layout.ts';
 import { blobFile } from '../images/oci/oci.ts';
-import { isComponentImage } from '../images/store/built-in-images.ts';
+import { isBuiltComponent } from '../images/store/built-in-images.ts';
 import { pauseImage } from '../model/contracts/topology.ts';
 import { addCoxswainCommand, bundleRelease, provideNodeCommands } from './bundle-files.ts';
 import {
@@ -130,8 +130,7 @@ async function ingressLayer({ rootfs, deployDirectory }: ImageBuildContext): Pro
 
 function isOfEarlierBuild(image: LayoutImage): boolean {
   const name = imageName(image);
-  if (!isComponentImage(name) || image.annotations?.[loadedAnnotation] !== undefined) return false;
-  return /-[0-9a-f]{10}$/.test(name) || name.endsWith(`:${formerImageTag}`);
+  return isBuiltComponent(image) && (/-[0-9a-f]{10}$/.test(name) || name.endsWith(`:${formerImageTag}`));
 }
 
 /** Compresses the upper layers while the base layer is built. */

@@ -19,9 +19,9 @@ import { hasRootfs, installRootfs, selectRootfs, withOwnLibraries } from '../hos
 import { mustRun } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { scriptCommand } from '../host/shell-script.ts';
-import { isComponentImage } from '../images/store/built-in-images.ts';
+import { isBuiltComponent } from '../images/store/built-in-images.ts';
 import { ImageStore } from '../images/node-images/image-store.ts';
-import { imageName, imagesHash, layoutImages, loadedAnnotation, type LayoutImage } from '../images/oci/layout-index.ts';
+import { imagesHash, layoutImages, type LayoutImage } from '../images/oci/layout-index.ts';
 import { linkDuplicates } from '../images/node-images/link-duplicates.ts';
 import { OciLayout } from '../images/oci/oci-layout.ts';
 import { blobFile } from '../images/oci/oci.ts';
@@ -106,7 +106,7 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
 async function mergeLayout(source: OciLayout, images: readonly LayoutImage[], layout: OciLayout): Promise<void> {
   await layout.withLock(async () => {
     // The names of component images include their release.
-    await layout.removeRefs((image) => isComponentImage(imageName(image)) && !image.annotations?.[loadedAnnotation]);
+    await layout.removeRefs(isBuiltComponent);
     await layout.copyImages(source, images);
     await layout.writeIndex();
     await layout.pruneBlobs();

@@ -1,6 +1,6 @@
 import type { Runnable } from '../../base/lifecycle.ts';
 import { isOfflineEnvironment } from '../../cluster/model/config/cluster-settings.ts';
-import { currentDigest } from '../../cluster/images/outbound/registry-digest.ts';
+import { resolveTag } from '../../cluster/images/outbound/registry-digest.ts';
 import type { RegistryAccess } from '../../cluster/images/outbound/registry-requests.ts';
 import { layoutRegistry } from '../../cluster/images/registry/layout-registry.ts';
 import type { ImagePlaces } from '../../cluster/images/store/cluster-images.ts';
@@ -18,6 +18,6 @@ export function nodeRegistry({ layout, replaced }: ImagePlaces): Runnable {
   return layoutRegistry(layout, address, {
     replaced,
     isOnline: !access.network.offline,
-    registryDigest: (name) => currentDigest(name, access),
+    registryDigest: (name) => resolveTag(name, access),
   });
 }

@@ -15,6 +15,7 @@ import { editTransferredFiles } from './file-transfer.ts';
 import { relayGrpc, type CallHooks } from './grpc-relay.ts';
 import { withoutLongHeaders } from './long-headers.ts';
 import { namingAction, serveNamingRequest } from './naming-request.ts';
+import { sendJson } from '../../images/registry/registry-api.ts';
 
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
@@ -30,10 +31,6 @@ const registryRoute = /^(?:POST \/images|GET \/distribution)\/([^/]+)\/.+\/(?:pu
 const loginBytesMax = 2 ** 20;
 const noContainersMessage =
   'the engine of "coxswain docker-env" only builds images; use "kubectl run", or see "coxswain docker-env --unset"';
-
-function sendJson(response: ServerResponse, status: number, body: object): void {
-  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
-}
 
 /** Reports an error as dockerd does. Once a stream of progress messages has begun, the error is its last message. */
 export function sendDockerError(response: ServerResponse, status: number, message: string): void {

@@ -4,7 +4,7 @@ import { mkdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile, syncDirectory } from '../../../base/files/replace-file.ts';
 import { withoutTag } from '../../../cri/client/image-name.ts';
-import type { BlobStores, StoredImage } from '../oci/blob-stores.ts';
+import type { BlobStores } from '../oci/blob-stores.ts';
 import {
   allImages,
   clusterBlobStores,
@@ -50,7 +50,10 @@ interface Journal {
   readonly replaced: readonly ReplacedBuild[];
 }
 
+/** What one command works with. */
 export interface ChangeContext {
+  /** The change's work directory. */
+  readonly directory: string;
   readonly places: ImagePlaces;
   readonly nodes: NodeSet;
   /** Rejects if the API server does not respond. */
@@ -59,8 +62,8 @@ export interface ChangeContext {
 }
 
 /** The cluster's own blobs come first, so that all nodes get links to the same files. */
-export function storesWithWork(places: ImagePlaces, work: string): BlobStores {
-  return clusterBlobStores(places, new OciLayout(work).blobs);
+export function storesWithWork({ places, directory }: ChangeContext): BlobStores {
+  return clusterBlobStores(places, new OciLayout(directory).blobs);
 }
 
 /** A saved cluster also has each image under its digest. That name goes with the last tag of its repository. */
@@ -93,7 +96,7 @@ function buildsUnderNames(images: readonly NodeImage[], names: readonly string[]
 
 /** Removes the builds that no pod needs. The cluster's build collector takes over the others. */
 export async function collectReplacedBuilds(
-  { places, nodes, listUsers }: Omit<ChangeContext, 'progress'>,
+  { places, nodes, listUsers }: ChangeContext,
   newBuilds: readonly ReplacedBuild[] = [],
   stores = clusterBlobStores(places),
 ): Promise<void> {
@@ -107,18 +110,16 @@ export async function collectReplacedBuilds(
   }
 }
 
-async function applyJournal(context: ChangeContext, work: string, journal: Journal): Promise<void> {
+async function applyJournal(context: ChangeContext, journal: Journal): Promise<void> {
   const { places, nodes, progress } = context;
   const { names, before, after } = journal;
-  const stores = storesWithWork(places, work);
+  const stores = storesWithWork(context);
   await discardNodeTemplate(places);
   await setLoadedImages(places.layout, names, after.loaded, stores);
   if (after.dropped.join() !== droppedNames(places.saved).join()) {
     await replaceFile(droppedNamesFile(places.saved), after.dropped.map((name) => `${name}\n`).join(''));
   }
-  const images: StoredImage[] = allImages(places)
-    .filter((row) => names.includes(imageName(row)))
-    .flatMap((row) => stores.image(row) ?? []);
+  const images = stores.images(allImages(places).filter((row) => names.includes(imageName(row))));
   for (const image of images) await nodes.install(image, stores, progress);
   // Names with a digest are removed with their builds, because a pod may need them.
   const removedTags = names.filter((name) => digestOfName(name) === undefined && !name.startsWith('sha256:'));
@@ -151,18 +152,17 @@ function reversed({ names, before, after }: Journal, stores: BlobStores): Journa
 }
 
 /**
- * Makes `rows` the loaded images under `names`, and removes whatever else the user has under those names. `work` has
- * the blobs of the rows. The caller holds the layout's lock. Returns the nodes' images as they were before.
+ * Makes `rows` the loaded images under `names`, and removes whatever else the user has under those names. The work
+ * directory has the rows' blobs. The caller holds the layout's lock. Returns the nodes' images as they were before.
  */
 export async function changeImages(
   context: ChangeContext,
-  work: string,
   names: readonly string[],
   rows: readonly LayoutImage[],
   checkpoint?: Omit<NamesState, 'loaded'>,
 ): Promise<ReadonlyMap<string, readonly NodeImage[]>> {
-  const { places, nodes } = context;
-  const stores = storesWithWork(places, work);
+  const { places, nodes, directory } = context;
+  const stores = storesWithWork(context);
   const onNodes = await nodes.images();
   const dropped = droppedNames(places.saved);
   const before = {
@@ -170,10 +170,8 @@ export async function changeImages(
     dropped,
     onNodes: await nodes.resolveNames(names, onNodes),
   };
-  for (const image of userImages(places).filter((row) => names.includes(imageName(row)))) {
-    const stored = stores.image(image);
-    if (stored !== undefined) await holdBlobs(work, stored, stores);
-  }
+  const formerRows = userImages(places).filter((row) => names.includes(imageName(row)));
+  await holdBlobs(directory, stores.images(formerRows), stores);
   const newIds = new Set(rows.map((row) => stores.image(row)?.config.digest));
   const newDigestNames = new Set(rows.map((row) => digestName(imageName(row), topDigest(row))));
   const isCurrent = ({ id, digestNames }: ReplacedBuild): boolean =>
@@ -184,33 +182,29 @@ export async function changeImages(
     after: { loaded: rows, dropped: [...dropped, ...savedNamesToDrop(places.saved, names)], ...checkpoint },
     replaced: buildsUnderNames([...onNodes.values()].flat(), names).filter((build) => !isCurrent(build)),
   };
-  await writeJournal(work, journal);
+  await writeJournal(directory, journal);
   try {
-    await applyJournal(context, work, journal);
+    await applyJournal(context, journal);
   } catch (err) {
     // If this fails too, the journal stays, and the next command tries again.
     const reversal = reversed(journal, stores);
-    await writeJournal(work, reversal)
-      .then(() => applyJournal(context, work, reversal))
-      .then(() => rm(path.join(work, journalName)))
+    await writeJournal(directory, reversal)
+      .then(() => applyJournal(context, reversal))
+      .then(() => rm(path.join(directory, journalName)))
       .catch(() => undefined);
     throw err;
   }
-  await rm(path.join(work, journalName));
+  await rm(path.join(directory, journalName));
   return onNodes;
 }
 
 /** The caller holds the layout's lock. */
-export async function restoreNames(
-  context: ChangeContext,
-  work: string,
-  { names, saved, blobs }: NameRestoration,
-): Promise<void> {
+export async function restoreNames(context: ChangeContext, { names, saved, blobs }: NameRestoration): Promise<void> {
   const stores = clusterBlobStores(context.places, blobs);
   const rows = saved.loaded.filter((row) => names.includes(imageName(row)));
-  const images = rows.flatMap((row) => stores.image(row) ?? []);
-  await mkdir(new OciLayout(work).blobs, { recursive: true });
-  for (const image of images) await holdBlobs(work, image, stores);
+  const images = stores.images(rows);
+  await mkdir(new OciLayout(context.directory).blobs, { recursive: true });
+  await holdBlobs(context.directory, images, stores);
   const tagsOnNodes = Object.entries(saved.onNodes).flatMap(([hostname, nodeImages]) =>
     nodeImages.flatMap(({ id, tags }) => tags.map((name) => ({ hostname, name, id }))),
   );
@@ -218,7 +212,7 @@ export async function restoreNames(
   const hasRow = ({ name, id }: NodeName): boolean =>
     images.some((image) => image.name === name && image.config.digest === id);
   const onNodes = tagsOnNodes.filter((tag) => names.includes(tag.name) && !hasRow(tag));
-  await changeImages(context, work, names, rows, { dropped: saved.dropped, onNodes });
+  await changeImages(context, names, rows, { dropped: saved.dropped, onNodes });
 }
 
 export function hasJournal(work: string): boolean {
@@ -226,6 +220,7 @@ export function hasJournal(work: string): boolean {
 }
 
 /** Finishes the change of a command that was killed. The caller holds the layout's lock. */
-export async function finishChange(context: ChangeContext, work: string): Promise<void> {
-  await applyJournal(context, work, JSON.parse(await readFile(path.join(work, journalName), 'utf8')) as Journal);
+export async function finishChange(context: ChangeContext): Promise<void> {
+  const text = await readFile(path.join(context.directory, journalName), 'utf8');
+  await applyJournal(context, JSON.parse(text) as Journal);
 }

@@ -6,12 +6,12 @@ import type { ClusterNode } from '../../model/contracts/node.ts';
 import { finishAll } from '../../host/in-parallel.ts';
 import { poll } from '../../host/poll.ts';
 import { isFullDisk } from '../../model/state/disk-full.ts';
-import { targetOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
+import type { BlobStores, StoredImage } from '../oci/blob-stores.ts';
 import { installContent, nameImage } from '../containerd/install-image.ts';
 import type { ContainerdRoot } from '../containerd/root.ts';
 import type { LayerSharing } from '../containerd/share-layers.ts';
 import { UnpackError } from '../containerd/unpack-error.ts';
-import { importCommand, importedNames, storedArchive } from '../oci/image-archives.ts';
+import { importCommand, storedArchive } from '../oci/image-archives.ts';
 import { NodeRuntime, type NodeImage, type RuntimeAddress } from '../node-images/node-runtime.ts';
 import type { Descriptor } from '../oci/oci.ts';
 import type { ReplacedBuild } from '../retention/replaced-builds.ts';
@@ -207,8 +207,7 @@ export class NodeSet {
   #addName(member: Member, image: StoredImage, stores: BlobStores): Promise<void> {
     if (member.root !== undefined) return nameImage(member.root.client, image);
     if (member.runtime.containerd === undefined) return mustExec(member, ['crictl', 'pull', image.name]);
-    const rows = importedNames(image.name, targetOfImage(image));
-    return mustExec(member, importCommand, storedArchive(image, rows, stores));
+    return mustExec(member, importCommand, storedArchive(image, stores));
   }
 
   async #removeNames(member: Member, names: readonly string[]): Promise<void> {

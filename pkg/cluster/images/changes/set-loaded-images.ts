@@ -8,6 +8,7 @@ import {
   imageName,
   indexesAnnotation,
   indexesOf,
+  isLoadedImage,
   layoutImages,
   loadedAnnotation,
   loadedNames,
@@ -88,10 +89,9 @@ export async function setLoadedImages(
 ): Promise<void> {
   const layout = new OciLayout(directory);
   const newNames = rows.map(imageName);
-  const isMarked = (row: LayoutImage): boolean => row.annotations?.[loadedAnnotation] !== undefined;
   const isOutdated = (row: LayoutImage): boolean => {
     const name = imageName(row);
-    return names.includes(name) && (isMarked(row) || !isPackagedImage(name));
+    return names.includes(name) && (isLoadedImage(row) || !isPackagedImage(name));
   };
   // First, so that an interrupted load never leaves the user's images in a layout that is shared as built-in.
   await writeLoadedNames(directory, (current) => [...current, ...newNames]);

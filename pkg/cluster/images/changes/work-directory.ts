@@ -37,8 +37,10 @@ export async function removeWorkDirectory(directory: string): Promise<void> {
   await rm(directory, { recursive: true, force: true });
 }
 
-/** Links the blobs of an image into a directory, where no other command removes them. */
-export async function holdBlobs(directory: string, image: StoredImage, stores: BlobStores): Promise<void> {
+/** Links the blobs of images into a directory, where no other command removes them. */
+export async function holdBlobs(directory: string, images: readonly StoredImage[], stores: BlobStores): Promise<void> {
   const layout = new OciLayout(directory);
-  for (const blob of blobsOfImage(image)) await layout.linkBlob(stores.require(blob, image.name), blob.digest);
+  for (const image of images) {
+    for (const blob of blobsOfImage(image)) await layout.linkBlob(stores.require(blob, image.name), blob.digest);
+  }
 }

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { link, mkdir, readdir, rename, writeFile } from 'node:fs/promises';
+import { link, mkdir, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { containerdConfig } from '../../model/config/containerd-config.ts';
@@ -8,11 +7,13 @@ import { ociArchive } from '../oci/image-archives.ts';
 import { layoutImages, type LayoutImage } from '../oci/layout-index.ts';
 import { linkDuplicates } from './link-duplicates.ts';
 import { OciLayout } from '../oci/oci-layout.ts';
-import { snapshotsInRoot } from '../shared-layers/layer-store.ts';
+import { snapshotDirectories, snapshotsInRoot } from '../shared-layers/layer-store.ts';
 import { withTemporaryDaemon, type RunBesideDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { inParallel } from '../../host/in-parallel.ts';
 import { listDirectory } from '../../host/proc.ts';
+import type { Descriptor } from '../oci/oci.ts';
+import { contentStore } from '../store/cluster-images.ts';
 
 export interface ImportOptions {
   readonly layout: string;
@@ -30,8 +31,8 @@ const importsMax = 4;
 
 /** Replaces containerd's copies of the layout's blobs with hard links. Neither side modifies a blob. */
 async function shareBlobs(layout: OciLayout, root: string): Promise<void> {
-  const blobs = path.join(root, 'io.containerd.content.v1.content/blobs/sha256');
-  for (const name of existsSync(blobs) ? await readdir(blobs) : []) {
+  const blobs = path.join(root, contentStore);
+  for (const name of listDirectory(blobs)) {
     const temporary = path.join(root, '..', name);
     // This only saves space, so a failure is ignored.
     await link(path.join(layout.blobs, name), temporary)
@@ -42,15 +43,10 @@ async function shareBlobs(layout: OciLayout, root: string): Promise<void> {
 
 /** Returns images in groups that can be unpacked independently, the largest first. */
 function groupedByBaseLayer(layout: OciLayout, images: readonly LayoutImage[]): readonly (readonly LayoutImage[])[] {
-  const groups = new Map<string, { readonly bytes: number; readonly images: LayoutImage[] }>();
-  for (const image of images) {
-    // An index has no layers of its own. All indexes form one group.
-    const { digest = '', size = 0 } = layout.manifest(image.digest)?.layers?.[0] ?? {};
-    const group = groups.get(digest) ?? { bytes: size, images: [] };
-    group.images.push(image);
-    groups.set(digest, group);
-  }
-  return [...groups.values()].sort((a, b) => b.bytes - a.bytes).map((group) => group.images);
+  // An index has no layers of its own. All indexes form one group.
+  const baseLayer = ({ digest }: LayoutImage): Descriptor | undefined => layout.manifest(digest)?.layers?.[0];
+  const largestFirst = images.toSorted((a, b) => (baseLayer(b)?.size ?? 0) - (baseLayer(a)?.size ?? 0));
+  return [...Map.groupBy(largestFirst, (image) => baseLayer(image)?.digest).values()];
 }
 
 export interface TemporaryContainerd {
@@ -93,8 +89,7 @@ export async function withTemporaryContainerd(
 
 /** The kernel leaves these with the mode 000, so their owner can neither read nor remove them. No mount needs them. */
 function overlayScratchDirectories(root: string): readonly string[] {
-  const snapshots = path.join(root, snapshotsInRoot);
-  return listDirectory(snapshots).map((id) => path.join(snapshots, id, 'work/work'));
+  return snapshotDirectories(root).map((snapshot) => path.join(snapshot, 'work/work'));
 }
 
 /** Imports and unpacks images into the containerd root `directory/root`. */

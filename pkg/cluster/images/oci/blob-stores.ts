@@ -93,6 +93,11 @@ export class BlobStores {
     return this.#imageBelow(top === row.digest ? row : { digest: top }, imageName(row), []);
   }
 
+  /** Leaves out the rows for which `image` returns undefined. */
+  images(rows: readonly LayoutImage[]): readonly StoredImage[] {
+    return rows.flatMap((row) => this.image(row) ?? []);
+  }
+
   #imageBelow({ digest, mediaType }: Descriptor, name: string, indexes: Descriptor[]): StoredImage | undefined {
     const file = this.find({ digest });
     const content = file === undefined ? undefined : readOciManifest(file);

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
-import { blobsOfImage, type BlobStores, type StoredImage } from './blob-stores.ts';
+import { blobsOfImage, targetOfImage, type BlobStores, type StoredImage } from './blob-stores.ts';
 import { digestName, encodeIndex, imageName, nameAnnotation, type LayoutImage } from './layout-index.ts';
 import { layoutMarker, type OciLayout } from './oci-layout.ts';
 import { blobFile, type Descriptor } from './oci.ts';
@@ -12,7 +12,8 @@ interface DockerArchiveImage {
   readonly Layers: readonly string[];
 }
 
-const blobName = (digest: string): string => `blobs/${digest.replace(':', '/')}`;
+/** Returns the path of a blob in an archive or a layout. */
+export const blobName = (digest: string): string => `blobs/${digest.replace(':', '/')}`;
 
 /** `blobs` has the files by their digests. */
 function archive(files: Readonly<Record<string, string>>, blobs: ReadonlyMap<string, string>): AsyncGenerator<Buffer> {
@@ -38,22 +39,15 @@ export function namedRow(name: string, target: Descriptor): LayoutImage {
   return { ...target, annotations: { [nameAnnotation]: name } };
 }
 
-/** Returns the rows with which an import names an image as a pull does: by its tag and by its digest. */
-export function importedNames(name: string, target: Descriptor): readonly LayoutImage[] {
-  return [...new Set([name, digestName(name, target.digest)])].map((each) => namedRow(each, target));
-}
-
 /** Streams images as an OCI archive. Blobs that the layout lacks are left out. */
 export function ociArchive(layout: OciLayout, images: readonly LayoutImage[]): AsyncGenerator<Buffer> {
   return archive(ociFiles(images), blobFiles(layout, layout.blobsOf(images)));
 }
 
-/** Streams one image as an OCI archive that lists it in `rows`. */
-export function storedArchive(
-  image: StoredImage,
-  rows: readonly LayoutImage[],
-  stores: BlobStores,
-): AsyncGenerator<Buffer> {
+/** Streams one image as an OCI archive that names it as a pull does: by its tag and by its digest. */
+export function storedArchive(image: StoredImage, stores: BlobStores): AsyncGenerator<Buffer> {
+  const target = targetOfImage(image);
+  const rows = [...new Set([image.name, digestName(image.name, target.digest)])].map((name) => namedRow(name, target));
   const blobs = new Map(blobsOfImage(image).map((blob) => [blob.digest, stores.require(blob, image.name)]));
   return archive(ociFiles(rows), blobs);
 }

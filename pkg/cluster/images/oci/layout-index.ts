@@ -53,12 +53,20 @@ export function imageName({ annotations }: LayoutImage): string {
   return annotations?.[nameAnnotation] ?? '';
 }
 
+export function withAnnotation(image: LayoutImage, name: string, value: string): LayoutImage {
+  return { ...image, annotations: { ...image.annotations, [name]: value } };
+}
+
 export function markLoaded(image: LayoutImage): LayoutImage {
-  return { ...image, annotations: { ...image.annotations, [loadedAnnotation]: 'true' } };
+  return withAnnotation(image, loadedAnnotation, 'true');
+}
+
+export function isLoadedImage({ annotations }: LayoutImage): boolean {
+  return annotations?.[loadedAnnotation] !== undefined;
 }
 
 export function markPulled(image: LayoutImage): LayoutImage {
-  return { ...image, annotations: { ...image.annotations, [pulledAnnotation]: 'true' } };
+  return withAnnotation(image, pulledAnnotation, 'true');
 }
 
 export function registryDigestOf({ annotations }: LayoutImage): string | undefined {
@@ -66,8 +74,7 @@ export function registryDigestOf({ annotations }: LayoutImage): string | undefin
 }
 
 export function withRegistryDigest(image: LayoutImage, digest: string | undefined): LayoutImage {
-  if (digest === undefined) return image;
-  return { ...image, annotations: { ...image.annotations, [registryDigestAnnotation]: digest } };
+  return digest === undefined ? image : withAnnotation(image, registryDigestAnnotation, digest);
 }
 
 export function isPulledImage({ annotations }: LayoutImage): boolean {
@@ -79,17 +86,14 @@ export function encodeIndex(manifests: readonly LayoutImage[]): string {
   return JSON.stringify({ schemaVersion: 2, mediaType: indexType, manifests });
 }
 
-export function decodeIndex(text: string): readonly LayoutImage[] {
-  return (JSON.parse(text) as { readonly manifests: readonly LayoutImage[] }).manifests;
-}
-
 export function layoutImages(layout: string): readonly LayoutImage[] {
-  return decodeIndex(readFileSync(path.join(layout, 'index.json'), 'utf8'));
+  const text = readFileSync(path.join(layout, 'index.json'), 'utf8');
+  return (JSON.parse(text) as { readonly manifests: readonly LayoutImage[] }).manifests;
 }
 
 /** Returns the images that are not marked as loaded. */
 export function builtImages(layout: string): readonly LayoutImage[] {
-  return layoutImages(layout).filter((image) => image.annotations?.[loadedAnnotation] === undefined);
+  return layoutImages(layout).filter((image) => !isLoadedImage(image));
 }
 
 /** Returns a hexadecimal hash that identifies a list of images. */

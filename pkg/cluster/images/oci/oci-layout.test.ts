@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts
 import { exportImages } from '../store/export-images.ts';
 import { ociArchive } from './image-archives.ts';
 import { Layer } from './layer.ts';
-import { decodeIndex, imageName, layoutImages, loadedAnnotation } from './layout-index.ts';
+import { imageName, layoutImages, loadedAnnotation } from './layout-index.ts';
 import { OciLayout } from './oci-layout.ts';
 import { blobFile, digestOf } from './oci.ts';
 
@@ -106,7 +106,7 @@ test('an OCI archive is complete even if another cache links a blob while it is 
     for (const name of readdirSync(layout.blobs).slice(0, chunks.push(chunk)))
       linkSync(path.join(layout.blobs, name), path.join(directory, `${chunks.length}-${name}`));
   const entries = entriesOf(Buffer.concat(chunks));
-  expect(decodeIndex(entries['index.json']?.[1] ?? '')).toEqual(images);
+  expect(JSON.parse(entries['index.json']?.[1] ?? '')).toHaveProperty('manifests', images);
   for (const name of readdirSync(layout.blobs))
     expect(digestOf(Buffer.from(entries[`blobs/sha256/${name}`]?.[1] ?? '', 'latin1'))).toBe(`sha256:${name}`);
 });

@@ -60,9 +60,8 @@ export async function hostCaBundle(env: Environment, caFiles: readonly string[] 
     ...registries.flatMap(pathsIn).filter((file) => file.endsWith('.crt')),
   ];
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
-  // The Node.js of the nodes lacks this function, and so do its types. It reads the stores of macOS and Windows.
-  const { getCACertificates } = tls as { readonly getCACertificates?: (type: string) => readonly string[] };
-  const ofStore = process.platform === 'linux' ? [] : (getCACertificates?.('system') ?? []);
+  // This reads the stores of macOS and Windows.
+  const ofStore = process.platform === 'linux' ? [] : tls.getCACertificates('system');
   const named = await Promise.all(caFiles.map(readCaFile));
   const all = [...[...texts, ...ofStore, ...tls.rootCertificates].flatMap(certificatesIn), ...named.flat()];
   return `${[...new Map(all.map((block) => [block.replace(/\s/g, ''), block])).values()].join('\n')}\n`;

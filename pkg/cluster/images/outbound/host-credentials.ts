@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import { objectOrEmpty, parseJsonObject, textOrEmpty, type JsonObject } from '../../../base/json.ts';
 import type { HostUser } from '../../host/host-user.ts';
 
@@ -13,7 +14,7 @@ export interface RegistryLogin {
 }
 
 /** Docker stores Docker Hub's login under this key. */
-const hubServer = 'https://index.docker.io/v1/';
+export const hubServer = 'https://index.docker.io/v1/';
 /** Long enough to unlock a keyring. */
 const helperMsMax = 30_000;
 
@@ -61,19 +62,13 @@ export function loginInTable(auths: JsonObject, registry: string): RegistryLogin
   return key === undefined ? undefined : storedLogin(objectOrEmpty(auths[key]));
 }
 
-/** Returns the output of a credential helper, which is empty if the helper fails. */
-function runHelper(name: string, server: string, user: HostUser): Promise<JsonObject> {
-  return new Promise((resolve) => {
-    const options = { ...user.ids, env: user.env, timeout: helperMsMax, killSignal: 'SIGKILL' as const };
-    const child = execFile(`docker-credential-${name}`, ['get'], options, (err, stdout) =>
-      resolve(err === null ? parseObject(stdout) : {}),
-    );
-    child.stdin?.on('error', () => undefined).end(server);
-  });
-}
-
+/** A credential helper that fails has no login. */
 async function queryHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
-  const result = await runHelper(name, server, user);
+  const options = { ...user.ids, env: user.env, timeout: helperMsMax, killSignal: 'SIGKILL' as const };
+  const running = promisify(execFile)(`docker-credential-${name}`, ['get'], options);
+  running.child.stdin?.on('error', () => undefined).end(server);
+  const { stdout } = await running.catch(() => ({ stdout: '' }));
+  const result = parseObject(stdout);
   const username = textOrEmpty(result['Username']);
   const password = textOrEmpty(result['Secret']);
   if (password === '') return undefined;

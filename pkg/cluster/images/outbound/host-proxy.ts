@@ -26,9 +26,8 @@ export function isLoopback(hostname: string): boolean {
 }
 
 function parseProxy(name: string, value: string): URL {
-  const text = value.includes('://') ? value : `http://${value}`;
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url !== undefined && ['http:', 'https:', 'socks5:', 'socks5h:'].includes(url.protocol)) return url;
+  const url = URL.parse(value.includes('://') ? value : `http://${value}`);
+  if (url !== null && ['http:', 'https:', 'socks5:', 'socks5h:'].includes(url.protocol)) return url;
   // The value may contain a password.
   throw new ClusterError(
     'boot-failed',

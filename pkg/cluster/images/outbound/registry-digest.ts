@@ -9,8 +9,6 @@ import type { RegistryAccess, RegistryQuery } from './registry-requests.ts';
 /** The result for a tag that the registry does not have, or does not show to this user. */
 export const absentTag = 'absent';
 
-const lookupMsMax = 3_000;
-
 async function digestAt(query: RegistryQuery): Promise<string | undefined> {
   const response = (await requestContent('HEAD', query)).resume();
   const digest = response.headers['docker-content-digest'];
@@ -19,7 +17,7 @@ async function digestAt(query: RegistryQuery): Promise<string | undefined> {
 }
 
 /** Returns the digest that nodes would pull for a full image name, or `absentTag`, or undefined if that is unknown. */
-export async function resolveTag(name: string, access: RegistryAccess, timeoutMs: number): Promise<string | undefined> {
+export async function resolveTag(name: string, access: RegistryAccess, timeoutMs = 3_000): Promise<string | undefined> {
   const [, tag] = /^[^/]+\/[^@]+:([^:@/]+)$/.exec(name) ?? [];
   if (tag === undefined) return undefined;
   const signal = AbortSignal.timeout(timeoutMs);
@@ -35,13 +33,8 @@ export async function resolveTag(name: string, access: RegistryAccess, timeoutMs
   return result;
 }
 
-/** Resolves the tag of a loaded or restored image when a node pulls it. */
-export function currentDigest(name: string, access: RegistryAccess): Promise<string | undefined> {
-  return resolveTag(name, access, lookupMsMax);
-}
-
 /** Resolves the tag of an image at its load. Names such as app:1 are left out: users cannot push to Docker Hub's library. */
 export async function digestAtLoad(name: string, access: RegistryAccess): Promise<string | undefined> {
   const hasHubMirror = access.network.mirrors.some(({ registry }) => registry === 'docker.io');
-  return name.startsWith('docker.io/library/') && !hasHubMirror ? undefined : currentDigest(name, access);
+  return name.startsWith('docker.io/library/') && !hasHubMirror ? undefined : resolveTag(name, access);
 }

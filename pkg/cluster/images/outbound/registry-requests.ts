@@ -8,7 +8,7 @@ import { hostCaBundle } from './host-cas.ts';
 import { hostCredentials, type RegistryLogin } from './host-credentials.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
 import { followRedirects, sendRequest } from './host-request.ts';
-import { mirrorApi } from './hosts-files.ts';
+import { mirrorApi, registryApi } from './hosts-files.ts';
 import { indexType, manifestType } from '../oci/oci.ts';
 
 /** Returns the URL at which the host reaches the container that a URL names, if there is one. */
@@ -85,7 +85,7 @@ export async function registryQueries(
   const { network, containerUrl } = access;
   const [, registry = '', repository] = /^([^/]+)\/(.+)$/.exec(withoutTag(name)) ?? [];
   const mirrors = network.mirrors.filter((mirror) => mirror.registry === registry).map(mirrorApi);
-  const own = new URL(`https://${registry === 'docker.io' ? 'registry-1.docker.io' : registry}/v2`);
+  const own = registryApi(registry);
   const isLocal = isLoopback(hostnameOf(own));
   if (isLocal) own.protocol = 'http:';
   const isPulled = !network.offline || (isLocal && own.port === String(network.localRegistryPort));

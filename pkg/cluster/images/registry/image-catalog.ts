@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { formerImageTag, unversionedImageTag } from '../../../base/kubernetes-version.ts';
 import { withoutTag } from '../../../cri/client/image-name.ts';
 import {
@@ -13,16 +11,9 @@ import {
 } from '../oci/layout-index.ts';
 import { builtInTest } from '../store/built-in-images.ts';
 import { imagesIfPresent, replacedLayouts, savedImages } from '../store/cluster-images.ts';
-import {
-  blobFile,
-  childrenOf,
-  indexDepthMax,
-  isDigest,
-  mediaTypeOf,
-  readOciManifest,
-  type OciManifest,
-} from '../oci/oci.ts';
+import { childrenOf, indexDepthMax, isDigest, mediaTypeOf } from '../oci/oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';
+import { blobDirectories, BlobStores } from '../oci/blob-stores.ts';
 
 /** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
 export type ImageOrigin = 'loaded' | 'pulled' | 'saved' | 'component' | 'built-in';
@@ -33,9 +24,10 @@ export interface CatalogContent extends Content {
   readonly origin: ImageOrigin;
 }
 
-/** See `ImagePlaces`. */
-interface OtherImages {
+export interface OtherImages {
+  /** An OCI layout with the images that came with a saved cluster. */
   readonly saved?: string | undefined;
+  /** The directory of the builds that have lost their tags. */
   readonly replaced?: string | undefined;
 }
 
@@ -48,26 +40,17 @@ interface Entry {
 /** Keeps the message within the 1,024 characters of an event. */
 const namesMax = 20;
 
-function fileIn(layout: string, digest: string): string | undefined {
-  return ['blobs/sha256', 'indexes'].map((name) => blobFile(path.join(layout, name), digest)).find(existsSync);
-}
-
-function manifestIn(layout: string, digest: string): OciManifest | undefined {
-  const file = fileIn(layout, digest);
-  return file === undefined ? undefined : readOciManifest(file);
-}
-
 /** Returns the manifest or blob with the digest `wanted` among those that the manifest `digest` leads to. */
-function findBelow(layout: string, digest: string, wanted: string, depth = 0): Content | undefined {
-  const manifest = depth > indexDepthMax ? undefined : manifestIn(layout, digest);
+function findBelow(stores: BlobStores, digest: string, wanted: string, depth = 0): Content | undefined {
+  const manifest = depth > indexDepthMax ? undefined : stores.manifest(digest);
   if (manifest === undefined) return undefined;
   const isHere =
     digest === wanted || (!manifest.manifests && childrenOf(manifest).some((row) => row.digest === wanted));
-  const file = isHere ? fileIn(layout, wanted) : undefined;
+  const file = isHere ? stores.find({ digest: wanted }) : undefined;
   if (file !== undefined)
     return { file, digest: wanted, mediaType: digest === wanted ? mediaTypeOf(manifest) : undefined };
   for (const child of manifest.manifests ?? []) {
-    const found = findBelow(layout, child.digest, wanted, depth + 1);
+    const found = findBelow(stores, child.digest, wanted, depth + 1);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -116,7 +99,7 @@ export class ImageCatalog {
       const isTagged = kind === 'manifests' && tags.some((tag) => imageName(image) === `${name}:${tag}`);
       if (!isTagged && !isDigest(reference)) continue;
       const top = topDigest(image);
-      const found = findBelow(layout, top, isTagged ? top : reference);
+      const found = findBelow(new BlobStores(blobDirectories(layout)), top, isTagged ? top : reference);
       if (found === undefined || (kind === 'manifests' && found.mediaType === undefined)) continue;
       return {
         ...found,

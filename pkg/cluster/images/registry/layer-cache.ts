@@ -9,13 +9,7 @@ import { cacheDirectory, type Environment } from '../../host/host-user.ts';
 import { userCacheFiles } from '../../model/state/layout.ts';
 import { writeBlob } from '../oci/blob-writer.ts';
 import { blobFile, childrenOf, hasDigest, manifestBytesMax, parseOciManifest } from '../oci/oci.ts';
-import {
-  downloadedBytes,
-  downloadSilenceMs,
-  followDownload,
-  storedBlobPath,
-  untrustedFileFlags,
-} from './node-download.ts';
+import { followDownload, statDownload, storedBlobPath, untrustedFileFlags } from './node-download.ts';
 import type { ArrivingContent, Content, ContentRequest } from './registry-api.ts';
 import { trimLayers } from './trim-layers.ts';
 
@@ -156,9 +150,11 @@ export class LayerCache {
     while (performance.now() - seenMs < beginMsMax) {
       if (await Promise.race([done.then(() => true), delay(100, false)])) return 'ended';
       // A blob that is complete on the node is being copied.
-      const silenceMs = existsSync(storedBlobPath(store, reference)) ? 0 : await downloadSilenceMs(store, reference);
-      if (silenceMs === undefined) continue;
-      if (silenceMs > silenceMsMax) break;
+      if (!existsSync(storedBlobPath(store, reference))) {
+        const stats = await statDownload(store, reference);
+        if (stats === undefined) continue;
+        if (Date.now() - stats.mtimeMs > silenceMsMax) break;
+      }
       seenMs = performance.now();
       if (seenMs > deadlineMs) return 'running';
     }
@@ -188,7 +184,7 @@ export class LayerCache {
       const idleMs = performance.now() - changedMs;
       if (idleMs > idleMsMax || existsSync(this.#file(blob))) return;
       await delay(Math.min(50 + idleMs / 10, 2_000), undefined, { ref: false });
-      const now = await downloadedBytes(store, digest);
+      const now = (await statDownload(store, digest))?.size;
       if (now !== bytes) [bytes, changedMs] = [now, performance.now()];
     }
     // It would only displace all other blobs.

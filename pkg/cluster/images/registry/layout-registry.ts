@@ -6,7 +6,7 @@ import type { RegistryMirror } from '../../model/config/cluster-settings.ts';
 import { serveUntil, type ListenAddress } from '../../host/serve-until.ts';
 import { hostnameOf, isLoopback } from '../outbound/host-proxy.ts';
 import { mirrorApi, registryApi } from '../outbound/hosts-files.ts';
-import { ImageCatalog } from './image-catalog.ts';
+import { ImageCatalog, type OtherImages } from './image-catalog.ts';
 import { isDigest } from '../oci/oci.ts';
 import { isLocalRegistry, type PushedImages } from './pushed-images.ts';
 import {
@@ -21,13 +21,10 @@ import {
 /** Carries the key that tells a node from a pod that shares the node's network. */
 export const keyHeader = 'x-coxswain-machine';
 
-export interface NodeImagesOptions {
+/** Only nodes get the other images. */
+export interface NodeImagesOptions extends OtherImages {
   /** Absent: every client counts as a node. */
   readonly key?: string | undefined;
-  /** An OCI layout with the images that came with a saved cluster. Only nodes get them. */
-  readonly saved?: string | undefined;
-  /** The directory of the builds that have lost their tags. Only nodes get them. */
-  readonly replaced?: string | undefined;
   /** The cluster's local registry. Only nodes get its images. */
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
   /** Set unless the cluster is offline. Only an offline cluster gets built-in images. */

@@ -8,7 +8,7 @@ import { serveUntil, type ListenAddress } from '../../host/serve-until.ts';
 import { hostnameOf, isLoopback } from '../outbound/host-proxy.ts';
 import { blobFile, isDigest, manifestBytesMax } from '../oci/oci.ts';
 import { PushedImages } from './pushed-images.ts';
-import { isRepositoryName, RegistryError, registryListener, sendContent } from './registry-api.ts';
+import { isRepositoryName, RegistryError, registryListener, sendContent, sendJson } from './registry-api.ts';
 
 /** One request, with its URL in parts. */
 interface Call {
@@ -29,8 +29,9 @@ interface Upload {
 /** Beyond this, the oldest unfinished upload is dropped. */
 const uploadsMax = 256;
 
-function sendJson(response: ServerResponse, value: object): void {
-  response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(value));
+/** Responds that a blob or a manifest is stored. */
+function sendCreated({ response, repository }: Call, kind: 'blobs' | 'manifests', digest: string): void {
+  response.writeHead(201, { location: `/v2/${repository}/${kind}/${digest}`, 'docker-content-digest': digest }).end();
 }
 
 /** Returns the page of a sorted list that the parameters `n` and `last` select, and links to the next page. */
@@ -80,9 +81,9 @@ export class LocalRegistry implements Runnable {
         'DENIED',
         'this registry accepts only requests for localhost, and none from web pages',
       );
-    if (/^\/v2\/?$/.test(pathname)) return sendJson(response, {});
+    if (/^\/v2\/?$/.test(pathname)) return sendJson(response, 200, {});
     if (pathname === '/v2/_catalog')
-      return sendJson(response, {
+      return sendJson(response, 200, {
         repositories: pageOf(await this.#images.repositories(), { response, query }, pathname),
       });
     const [, repository, kind, reference = ''] =
@@ -97,7 +98,7 @@ export class LocalRegistry implements Runnable {
     if (kind === 'tags') {
       if (!(await this.#images.repositories()).includes(repository))
         throw new RegistryError(404, 'NAME_UNKNOWN', 'repository name not known to registry');
-      return sendJson(response, {
+      return sendJson(response, 200, {
         name: repository,
         tags: pageOf(await this.#images.tags(repository), call, pathname),
       });
@@ -114,7 +115,8 @@ export class LocalRegistry implements Runnable {
     response.writeHead(202).end();
   }
 
-  async #putManifest({ request, response, repository, reference }: Call): Promise<void> {
+  async #putManifest(call: Call): Promise<void> {
+    const { request, repository, reference } = call;
     const chunks: Buffer[] = [];
     let size = 0;
     for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
@@ -124,9 +126,7 @@ export class LocalRegistry implements Runnable {
     if (size > manifestBytesMax) throw new RegistryError(413, 'SIZE_INVALID', 'a manifest can have at most 4 MiB');
     const type = request.headers['content-type'];
     const digest = await this.#images.putManifest(repository, reference, Buffer.concat(chunks), type);
-    response
-      .writeHead(201, { location: `/v2/${repository}/manifests/${digest}`, 'docker-content-digest': digest })
-      .end();
+    sendCreated(call, 'manifests', digest);
   }
 
   async #drop(id: string): Promise<void> {
@@ -144,18 +144,15 @@ export class LocalRegistry implements Runnable {
 
   async #upload(call: Call): Promise<void> {
     const { request, response, query, repository } = call;
-    const created = (digest: string): void => {
-      response.writeHead(201, { location: `/v2/${repository}/blobs/${digest}`, 'docker-content-digest': digest }).end();
-    };
     const [method, mount, digest] = [request.method, query.get('mount') ?? '', query.get('digest')];
-    if (method === 'POST' && this.#images.hasBlob(mount)) return created(mount);
+    if (method === 'POST' && this.#images.hasBlob(mount)) return sendCreated(call, 'blobs', mount);
     const id = method === 'POST' ? await this.#begin() : call.reference;
     const upload = this.#uploads.get(id);
     if (upload === undefined) throw new RegistryError(404, 'BLOB_UPLOAD_UNKNOWN', 'blob upload unknown');
     const isLast = method === 'PUT' || (method === 'POST' && digest !== null);
     if (isLast && !isDigest(digest)) throw new RegistryError(400, 'DIGEST_INVALID', 'a SHA-256 digest is required');
     if (isLast || method === 'PATCH') await this.#receive(request, id, upload, isLast);
-    if (isLast) return created(await this.#finish(id, upload, digest ?? ''));
+    if (isLast) return sendCreated(call, 'blobs', await this.#finish(id, upload, digest ?? ''));
     if (method === 'DELETE') await this.#drop(id);
     const location = `/v2/${repository}/blobs/uploads/${id}`;
     const headers = { location, range: `0-${Math.max(upload.size - 1, 0)}`, 'docker-upload-uuid': id };

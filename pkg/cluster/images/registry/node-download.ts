@@ -1,5 +1,5 @@
 /** Observes a blob that a node's containerd is downloading into its content store. */
-import { constants, existsSync } from 'node:fs';
+import { constants, existsSync, type Stats } from 'node:fs';
 import { open, readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -27,17 +27,10 @@ async function partialBlobPath(store: string, digest: string): Promise<string | 
   return undefined;
 }
 
-/** Returns how many bytes of a blob containerd has downloaded, or undefined when it is not downloading it. */
-export async function downloadedBytes(store: string, digest: string): Promise<number | undefined> {
+/** Describes what containerd has downloaded of a blob. Returns undefined when it is not downloading it. */
+export async function statDownload(store: string, digest: string): Promise<Stats | undefined> {
   const file = await partialBlobPath(store, digest);
-  return file === undefined ? undefined : (await stat(file).catch(() => undefined))?.size;
-}
-
-/** Returns how long ago containerd has last added to a blob, or undefined when it is not downloading it. */
-export async function downloadSilenceMs(store: string, digest: string): Promise<number | undefined> {
-  const file = await partialBlobPath(store, digest);
-  const stats = file === undefined ? undefined : await stat(file).catch(() => undefined);
-  return stats && Date.now() - stats.mtimeMs;
+  return file === undefined ? undefined : stat(file).catch(() => undefined);
 }
 
 /** Yields the unverified bytes of a blob as they arrive. Throws if none arrive for `silenceMsMax`. */

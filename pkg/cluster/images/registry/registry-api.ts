@@ -45,6 +45,10 @@ export function statusText(message: string): string {
   return message.replace(/[^ -~]+/g, ' ').slice(0, 900);
 }
 
+export function sendJson(response: ServerResponse, status: number, body: object): void {
+  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+}
+
 /** Returns a request listener that sends an error response if `handle` throws. */
 export function registryListener(
   handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>,

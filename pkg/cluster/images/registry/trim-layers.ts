@@ -19,9 +19,7 @@ async function listBlobs(directory: string): Promise<readonly CachedBlob[]> {
     const file = path.join(directory, name);
     const stats = await lstat(file).catch(ifMissing(undefined));
     if (stats?.isFile() !== true || (name.endsWith('.part') && Date.now() - stats.mtimeMs < abandonedMs)) continue;
-    const blob = byInode.get(stats.ino) ?? { files: [], bytes: stats.size, usedMs: stats.mtimeMs };
-    blob.files.push(file);
-    byInode.set(stats.ino, blob);
+    byInode.getOrInsert(stats.ino, { files: [], bytes: stats.size, usedMs: stats.mtimeMs }).files.push(file);
   }
   return [...byInode.values()];
 }

@@ -91,8 +91,8 @@ export class CheckpointImages {
     await mkdir(directory, { recursive: true });
     const loaded = loadedImages(places.layout);
     const stores = clusterBlobStores(places);
-    const images = loaded.flatMap((row) => stores.image(row) ?? []);
-    for (const image of images) await holdBlobs(directory, image, stores);
+    const images = stores.images(loaded);
+    await holdBlobs(directory, images, stores);
     if (images.length > 0) await syncDirectory(new OciLayout(directory).blobs);
     const pushed = await new PushedImages(places.pushed).readTags();
     const names: ImageNames = { loaded, dropped: droppedNames(places.saved), onNodes, pushed };

@@ -6,7 +6,7 @@ import { parseJson } from '../../../api/decode/json-text.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../../base/json.ts';
 import type { SourceFile, SourceFiles } from './archive-files.ts';
-import { diffIdsOfConfig } from '../oci/blob-stores.ts';
+import { diffIdsOfConfig, targetOfImage, type StoredImage } from '../oci/blob-stores.ts';
 import {
   archivePrefix,
   compressionOf,
@@ -32,17 +32,12 @@ import {
 } from '../oci/oci.ts';
 import { isBaselineVariant, preferredManifests, runtimeManifest } from '../oci/platforms.ts';
 import type { StagedBlob } from './staging.ts';
+import { blobName } from '../oci/image-archives.ts';
 
 /** An image whose blobs have been staged, except for layers that a cluster in a container has. */
-export interface StagedImage {
-  /** The full name, such as docker.io/library/app:1. */
-  readonly name: string;
-  /** In GOARCH notation. It is not the nodes' if the source has nothing for them. */
+export interface StagedImage extends Pick<StoredImage, 'name' | 'manifest' | 'indexes'> {
+  /** That of the manifest, in GOARCH notation. It is not the nodes' if the source has nothing for them. */
   readonly architecture: string;
-  /** The manifest for that architecture. */
-  readonly manifest: Descriptor;
-  /** The indexes above that manifest, the outermost first. Registries know the image by the outermost digest. */
-  readonly indexes: readonly Descriptor[];
   /** Whether the build engine has pulled it from the registry in its name. */
   readonly isPulled?: boolean;
   /** For an image of a saved cluster: what its registry had when it first came into a cluster. */
@@ -50,7 +45,7 @@ export interface StagedImage {
 }
 
 export interface ReadOptions extends OpenOptions {
-  /** In GOARCH notation: amd64 or arm64. */
+  /** The nodes' architecture, in GOARCH notation. */
   readonly architecture: string;
 }
 
@@ -109,7 +104,7 @@ class SourceReader {
       throw sourceError(`an image in ${this.#source} has no name; set one with "docker tag IMAGE NAME:TAG"`);
     const reference = this.#reference ?? '';
     const asked = reference.includes('@') ? fullImageName(reference) : undefined;
-    return [{ name: asked ?? `${namelessRepository}@${(image.indexes[0] ?? image.manifest).digest}`, ...image }];
+    return [{ name: asked ?? `${namelessRepository}@${targetOfImage(image).digest}`, ...image }];
   }
 
   #fullName(name: unknown): string {
@@ -172,7 +167,7 @@ class SourceReader {
 
   /** Stages and verifies a blob of a layout, unless the cluster has it. */
   async #blob(blob: Descriptor): Promise<StagedBlob> {
-    const name = blobName(blob);
+    const name = blobName(blob.digest);
     const size = this.#files(name)?.size ?? blob.size;
     const known = size === undefined ? undefined : this.#options.staging.reuse({ digest: blob.digest, size });
     const stored = known ?? (await this.#store(this.#member(name)));
@@ -201,10 +196,11 @@ class SourceReader {
 
   /** An engine saves the whole index of an image, but only the platforms that it has pulled. */
   async #hasContent(row: Descriptor): Promise<boolean> {
-    const file = this.#files(blobName(row));
+    const file = this.#files(blobName(row.digest));
     if (file === undefined) return false;
     const { layers = [] } = await this.#manifest(file);
-    return layers.every((layer) => (this.#files(blobName(layer)) ?? this.#options.staging.reuse(layer)) !== undefined);
+    const { staging } = this.#options;
+    return layers.every((layer) => (this.#files(blobName(layer.digest)) ?? staging.reuse(layer)) !== undefined);
   }
 
   /** Prefers the nodes' architecture. An emulator, such as Rosetta, may run another one. */
@@ -327,7 +323,6 @@ class SourceReader {
 }
 
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-const blobName = ({ digest }: Descriptor): string => `blobs/${digest.replace(':', '/')}`;
 
 /** The OCI annotation often holds only a tag, so it counts only when the source has no better name. */
 function nameOf({ annotations }: Descriptor, acceptsReference: boolean): string | undefined {

@@ -54,13 +54,12 @@ export class Staging {
   reuse(wanted: Pick<Descriptor, 'digest' | 'size'>): StagedBlob | undefined {
     const { digest } = wanted;
     const { layers, stores } = this.#known;
-    if (stores === undefined) {
-      const size = layers.find(({ descriptor }) => descriptor.digest === digest)?.descriptor.size;
-      return size !== undefined && size === (wanted.size ?? size) ? { digest, size } : undefined;
-    }
-    const file = stores.find(wanted);
+    const file = stores?.find(wanted);
     if (file !== undefined) attempt(() => linkSync(file, this.fileOf(digest)));
-    const size = statSync(this.fileOf(digest), { throwIfNoEntry: false })?.size;
+    const size =
+      stores === undefined
+        ? layers.find(({ descriptor }) => descriptor.digest === digest)?.descriptor.size
+        : statSync(this.fileOf(digest), { throwIfNoEntry: false })?.size;
     return size !== undefined && size === (wanted.size ?? size) ? { digest, size } : undefined;
   }
 

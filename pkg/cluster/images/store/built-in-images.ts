@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../../base/errors.ts';
-import { imageName, layoutImages, loadedAnnotation, loadedNames, type LayoutImage } from '../oci/layout-index.ts';
+import { imageName, isLoadedImage, layoutImages, loadedNames, type LayoutImage } from '../oci/layout-index.ts';
 import { blobFile, parseOciManifest } from '../oci/oci.ts';
 import { pathOnDisk } from '../../model/state/node-disk.ts';
 
@@ -16,7 +16,7 @@ export function builtInTest(layout: string): (image: LayoutImage) => boolean {
   const loaded = loadedNames(layout);
   return (image) =>
     /^docker\.io\/library\/(nginx|busybox):|^registry\.k8s\.io\/coredns\/coredns:v[\d.]+$/.test(imageName(image)) &&
-    image.annotations?.[loadedAnnotation] === undefined &&
+    !isLoadedImage(image) &&
     loaded?.has(imageName(image)) !== true;
 }
 
@@ -63,6 +63,11 @@ export function builtInIdsOnNode(nodeDirectory: string): Readonly<Record<string,
 /** Whether an image runs a part of the cluster itself. */
 export function isComponentImage(name: string): boolean {
   return /^(docker\.io\/library\/coxswain(-ingress)?|registry\.k8s\.io\/(coredns\/coredns|pause)):/.test(name);
+}
+
+/** Whether Coxswain has built this component. A user can load another image under its name. */
+export function isBuiltComponent(image: LayoutImage): boolean {
+  return isComponentImage(imageName(image)) && !isLoadedImage(image);
 }
 
 /** Each layer that rootfs/component-images.ts builds with Node.js or above it has one of these. */

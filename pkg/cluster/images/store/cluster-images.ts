@@ -9,13 +9,7 @@ import { listDirectory } from '../../host/proc.ts';
 import { layoutOf, sandboxFiles, sandboxOf } from '../../model/state/layout.ts';
 import { containerdRootOnDisk } from '../../model/state/node-disk.ts';
 import { blobDirectories, BlobStores } from '../oci/blob-stores.ts';
-import {
-  imageName,
-  layoutImages,
-  loadedAnnotation,
-  replacedAnnotation,
-  type LayoutImage,
-} from '../oci/layout-index.ts';
+import { imageName, isLoadedImage, layoutImages, replacedAnnotation, type LayoutImage } from '../oci/layout-index.ts';
 
 /** The directories in which a cluster keeps images. Each may be missing. */
 export interface ImagePlaces {
@@ -76,8 +70,7 @@ export function lastByName(images: readonly LayoutImage[]): readonly LayoutImage
 
 /** A built-in image of the same name comes earlier in the layout. */
 export function loadedImages(layout: string): readonly LayoutImage[] {
-  const isLoaded = (image: LayoutImage): boolean => image.annotations?.[loadedAnnotation] !== undefined;
-  return lastByName(imagesIfPresent(layout).filter(isLoaded));
+  return lastByName(imagesIfPresent(layout).filter(isLoadedImage));
 }
 
 /** Returns the images that the user has loaded or restored. Pods may need them even if no node has them. */

@@ -6,14 +6,14 @@ import { pipeline } from 'node:stream/promises';
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { isComponentImage, isPackagedImage } from './built-in-images.ts';
 import { dockerArchive, ociArchive } from '../oci/image-archives.ts';
-import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../oci/layout-index.ts';
+import { imageName, isLoadedImage, layoutImages, type LayoutImage } from '../oci/layout-index.ts';
 import { OciLayout } from '../oci/oci-layout.ts';
 
 const usage = 'export-images docker LAYOUT [NAME...] | deb LAYOUT DIRECTORY | npm LAYOUT DIRECTORY';
 
 /** Whether Coxswain built the image. A user can load another image under a built-in name. */
 function wasBuilt(image: LayoutImage): boolean {
-  return isPackagedImage(imageName(image)) && image.annotations?.[loadedAnnotation] === undefined;
+  return isPackagedImage(imageName(image)) && !isLoadedImage(image);
 }
 
 /** Returns the images whose full names end with one of `names`, such as busybox:latest. No names select all images. */

@@ -1,8 +1,8 @@
-import { isComponentImage } from '../../images/store/built-in-images.ts';
-import type { BlobStores } from '../../images/oci/blob-stores.ts';
-import { clusterBlobStores, userImages, type ImagePlaces } from '../../images/store/cluster-images.ts';
-import { namedRow } from '../../images/oci/image-archives.ts';
-import type { ImageUser } from '../../images/retention/image-users.ts';
+import { isComponentImage } from './built-in-images.ts';
+import type { BlobStores } from '../oci/blob-stores.ts';
+import { clusterBlobStores, userImages, type ImagePlaces } from './cluster-images.ts';
+import { namedRow } from '../oci/image-archives.ts';
+import type { ImageUser } from '../retention/image-users.ts';
 import {
   builtImages,
   digestName,
@@ -13,10 +13,11 @@ import {
   registryDigestOf,
   replacedAnnotation,
   topDigest,
+  withAnnotation,
   withRegistryDigest,
   type LayoutImage,
-} from '../../images/oci/layout-index.ts';
-import { isPinned, readReplacedBuilds } from '../../images/retention/replaced-builds.ts';
+} from '../oci/layout-index.ts';
+import { isPinned, readReplacedBuilds } from '../retention/replaced-builds.ts';
 
 /**
  * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
@@ -25,7 +26,7 @@ import { isPinned, readReplacedBuilds } from '../../images/retention/replaced-bu
 export function isBuiltImage(layout: string): (image: LayoutImage) => boolean {
   const digests = new Map(builtImages(layout).map((image) => [imageName(image), image.digest]));
   const isBuilt = (name: string, digest: string): boolean => isComponentImage(name) || digests.get(name) === digest;
-  const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
+  const builtDigests = new Set(digests.values());
   // Each pull also adds a digest reference.
   return (image) =>
     isBuilt(imageName(image), image.digest) || (imageName(image).includes('@') && builtDigests.has(image.digest));
@@ -73,7 +74,7 @@ export function imagesToSave(
     for (const name of build.digestNames.filter((each) => !currentNames.has(each))) {
       const image = images.get(name);
       if (image !== undefined && (users === undefined || isPinned(build, users))) {
-        images.set(name, { ...image, annotations: { ...image.annotations, [replacedAnnotation]: build.id } });
+        images.set(name, withAnnotation(image, replacedAnnotation, build.id));
       } else {
         images.delete(name);
         incomplete.delete(name);

@@ -6,7 +6,7 @@ import type { NetworkSettings, RegistryMirror } from '../../model/config/cluster
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
 import { isLocalRegistry, PushedImages } from '../../images/registry/pushed-images.ts';
-import { absentTag, currentDigest, digestAtLoad } from '../../images/outbound/registry-digest.ts';
+import { absentTag, resolveTag, digestAtLoad } from '../../images/outbound/registry-digest.ts';
 import type { ContainerLookup, RegistryAccess } from '../../images/outbound/registry-requests.ts';
 import { sandboxFiles } from '../../model/state/layout.ts';
 import type { RegistryConfig } from '../../model/state/formats.ts';
@@ -79,7 +79,7 @@ export function nodeImagesOptions(
     replaced,
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
-    registryDigest: (name) => currentDigest(name, { network, env: process.env, containerUrl }),
+    registryDigest: (name) => resolveTag(name, { network, env: process.env, containerUrl }),
     isOnline: !network.offline,
     isOffline,
     advice: (name) => (isOffline(name) ? `the cluster is offline: ${fix}` : undefined),
