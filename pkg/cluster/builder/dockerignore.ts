@@ -31,8 +31,6 @@ export function literalPattern(name: string): string {
   return name.replace(/[*?[\\!]/g, '\\$&');
 }
 
-const escapeLiteral = (character: string): string => character.replace(/[$()*+.?[\\\]^{|}]/, '\\$&');
-
 function expressionOf(pattern: string): string {
   // Docker treats a pattern such as "**.log" as a suffix, which may begin in the middle of a name.
   const isSuffix = /^\*\*[^*?[\\/][^*?[\\]*$/.test(pattern);
@@ -44,9 +42,9 @@ function expressionOf(pattern: string): string {
       return token;
     }
     if (token.startsWith('\\')) {
-      return escapeLiteral(token.slice(1));
+      return RegExp.escape(token.slice(1));
     }
-    return { '*': '[^/]*', '?': '[^/]' }[token] ?? escapeLiteral(token);
+    return { '*': '[^/]*', '?': '[^/]' }[token] ?? RegExp.escape(token);
   });
 }
 

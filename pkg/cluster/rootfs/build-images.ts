@@ -15,7 +15,7 @@ import { dropLostReferences } from './build-references.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { commandFiles, provideNodeCommands } from './bundle-files.ts';
 import { provideBusybox } from './busybox.ts';
-import { baseLayerFile, buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
+import { buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
 import { buildFallbacks } from './fallbacks.ts';
 import { fingerprint } from './fingerprint.ts';
 import { discardBuildPackages, fetchImagePackages, imagePackages } from './image-packages.ts';
@@ -47,7 +47,7 @@ function inputFingerprint(cache: string, { deployDirectory, bundle }: ImageBuild
 
 function outputFingerprint(cache: string): string {
   const names = readdirSync(cache).filter((name) => /^layout$|^busybox-|\.inputs$/.test(name));
-  return fingerprint([...names.sort().map((name) => path.join(cache, name)), baseLayerFile(cache)]);
+  return fingerprint([...names.sort().map((name) => path.join(cache, name)), cacheFiles.baseLayer.pathIn(cache)]);
 }
 
 /** Rebuilds the images whose inputs have changed. No registry is needed. */

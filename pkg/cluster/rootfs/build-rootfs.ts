@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chmod, lstat, mkdir, readdir, readFile, readlink, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, readlink, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Channel } from '../../base/collections/channel.ts';
 import { ClusterError } from '../model/contracts/cluster-error.ts';
@@ -147,7 +147,7 @@ async function configure(rootfs: string): Promise<void> {
   for (const name of ['tmp', 'var/tmp']) await chmod(inside(name), 0o1777);
   for (const [name, text] of Object.entries(files)) await write(name, text);
   for (const [name, target] of Object.entries(links)) {
-    if (await lstat(inside(name)).catch(() => false)) await rm(inside(name), { recursive: true });
+    await rm(inside(name), { recursive: true, force: true });
     await symlink(target, inside(name));
   }
   const authorities = inside('usr/share/ca-certificates/mozilla');

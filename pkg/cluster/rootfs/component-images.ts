@@ -44,11 +44,6 @@ const nodeOnlyCommands = new Set(
   'cri-docker crictl dashboard-server etcdctl internal journalctl kubeadm kubelet single-node systemctl'.split(' '),
 );
 
-/** Returns the file with the first layer of the component images, which later builds reuse. */
-export function baseLayerFile(cache: string): string {
-  return cacheFiles.baseLayer.pathIn(cache);
-}
-
 export function componentVersion(): string {
   return process.env['COXSWAIN_VERSION'] || unversionedImageTag;
 }
@@ -103,7 +98,8 @@ function zoneFiles(rootfs: string): readonly string[] {
 /** Builds the layer with Node.js, the time zones and the network tools. Returns undefined if the cache has it. */
 async function buildBaseLayer(context: ImageBuildContext): Promise<StoredLayer | undefined> {
   const { cache, rootfs, layout } = context;
-  if (!hasContent(baseLayerFile(cache))) await rm(path.join(cache, 'coxswain-base.inputs'), { force: true });
+  if (!hasContent(cacheFiles.baseLayer.pathIn(cache)))
+    await rm(path.join(cache, 'coxswain-base.inputs'), { force: true });
   let stored: StoredLayer | undefined;
   await buildIfChanged(context, 'coxswain-base', [path.basename(rootfs), zoneDirectory], async () => {
     const layer = new Layer();
@@ -115,7 +111,7 @@ async function buildBaseLayer(context: ImageBuildContext): Promise<StoredLayer |
     addBusybox(layer, 'usr/bin', context.busybox);
     await tryInLayer(context, layer, [`/${node}`, '--version'], `delete ${rootfs} and run the command again`);
     stored = await layout.addLayer(layer);
-    await linkOrCopy(blobFile(layout.blobs, stored.descriptor.digest), baseLayerFile(cache));
+    await linkOrCopy(blobFile(layout.blobs, stored.descriptor.digest), cacheFiles.baseLayer.pathIn(cache));
   });
   return stored;
 }
@@ -155,7 +151,7 @@ async function buildOnBaseLayer(context: ImageBuildContext, newBase: Promise<Sto
     const commands = new Layer();
     addCoxswainCommand(commands, deployDirectory, { ...compiled, files });
     const [upper, ingress] = [await layout.addLayer(commands), await layout.addLayer(await ingressLayer(context))];
-    const layers = [(await newBase) ?? (await layout.addLayerFile(baseLayerFile(cache))), upper];
+    const layers = [(await newBase) ?? (await layout.addLayerFile(cacheFiles.baseLayer.pathIn(cache))), upper];
     await layout.removeRefs(isOfEarlierBuild);
     const config = { Entrypoint: ['coxswain'], Env: [pathVariable] };
     await layout.addImage([`docker.io/library/coxswain:${version}`], config, layers);

@@ -42,9 +42,7 @@ export class DebianArchives {
   /** Returns undefined if the server does not have the suite. */
   index(suite: string): Promise<PackageIndex | undefined> {
     const fetchFrom = (base: string) => fetchIndex(base, suite, this.#request, this.#sources);
-    const index = this.#indexes.get(suite) ?? this.#ask(suite, fetchFrom);
-    this.#indexes.set(suite, index);
-    return index;
+    return this.#indexes.getOrInsertComputed(suite, () => this.#ask(suite, fetchFrom));
   }
 
   /** Returns false if the server does not have the file. */
@@ -94,10 +92,8 @@ export class DebianArchives {
   }
 
   async #providerName(name: string, suite: string): Promise<string | undefined> {
-    for (const [providerName, { provides }] of (await this.index(suite))?.packages ?? []) {
-      if (provides.includes(name)) return providerName;
-    }
-    return undefined;
+    const index = await this.index(suite);
+    return index?.packages.entries().find(([, { provides }]) => provides.includes(name))?.[0];
   }
 
   /** Like `newest`. If no package has the name any more, it returns one that provides the name. */

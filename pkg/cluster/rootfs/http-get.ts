@@ -11,8 +11,7 @@ const addresses = new Map<string, Promise<LookupAddress[]>>();
 
 /** Resolves each name once. A first cluster downloads 180 files, and each query that a resolver drops costs 5 s. */
 const lookup: LookupFunction = (hostname, options, callback) => {
-  const found = addresses.get(hostname) ?? lookUp(hostname, { ...options, all: true });
-  addresses.set(hostname, found);
+  const found = addresses.getOrInsertComputed(hostname, () => lookUp(hostname, { ...options, all: true }));
   found.then(
     (all) => callback(null, options.all === true ? all : (all[0]?.address ?? ''), all[0]?.family),
     (err: NodeJS.ErrnoException) => {

@@ -29,10 +29,12 @@ export async function librariesOf(rootfs: string, executables: readonly string[]
   return [...new Set(names)];
 }
 
+/** Adds a file to a layer. It stays executable if it is. */
+export function copyToLayer(layer: Layer, name: string, source: string): void {
+  layer.addCopy(name, source, (statSync(source).mode & 0o100) === 0 ? 0o644 : 0o755);
+}
+
 /** Adds files of `root` to a layer under the same paths. Symbolic links are followed. */
 export function copyFromRoot(layer: Layer, root: string, names: readonly string[]): void {
-  for (const name of names) {
-    const file = resolveInRoot(root, name);
-    layer.addCopy(name, file, (statSync(file).mode & 0o100) === 0 ? 0o644 : 0o755);
-  }
+  for (const name of names) copyToLayer(layer, name, resolveInRoot(root, name));
 }

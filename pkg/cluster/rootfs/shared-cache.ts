@@ -64,11 +64,11 @@ async function replaceWithLinks(from: string, to: string, copy: CopyCache): Prom
 }
 
 /** A cluster that found the shared build half replaced would build its own. A read-only cache needs no lock. */
-function withCacheLock(
-  work: () => Promise<void>,
+function withCacheLock<T>(
+  work: () => Promise<T>,
   options: LockOptions,
   directory = cacheDirectory(process.env),
-): Promise<void> {
+): Promise<T> {
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     accessSync(directory, constants.W_OK);
@@ -79,7 +79,7 @@ function withCacheLock(
 }
 
 /** Several caches can refer to one store, so it has a lock of its own. */
-function withStoreLock(work: () => Promise<void>, store = sharedTrees()): Promise<void> {
+function withStoreLock<T>(work: () => Promise<T>, store = sharedTrees()): Promise<T> {
   return withCacheLock(work, { isShared: false }, store);
 }
 
@@ -255,11 +255,7 @@ export async function keepSharedCache(cache: string): Promise<void> {
 export async function pruneUserCache(bundle: string, withInstallation: boolean): Promise<readonly string[]> {
   const cache = cacheDirectory(process.env);
   if (!existsSync(cache)) return [];
-  let names: readonly string[] = [];
-  const prune = async (): Promise<void> => {
-    names = await pruneCache(cache, bundle, withInstallation);
-  };
-  await withCacheLock(prune, { isShared: false });
+  const names = await withCacheLock(() => pruneCache(cache, bundle, withInstallation), { isShared: false });
   await removeEmpty(cache);
   return names;
 }
@@ -270,10 +266,8 @@ export async function pruneSharedTrees(): Promise<readonly string[]> {
   const stores = new Set([sharedTrees(), treeStore.pathIn(cacheDirectory(process.env))]);
   const prunedStores: string[] = [];
   for (const store of [...stores].filter((directory) => existsSync(directory))) {
-    const prune = async (): Promise<void> => {
-      if ((await removeUnusedTrees(store)) > 0) prunedStores.push(store);
-    };
-    await withStoreLock(prune, store);
+    const removedCount = await withStoreLock(() => removeUnusedTrees(store), store);
+    if (removedCount > 0) prunedStores.push(store);
     await removeEmpty(store);
     await removeEmpty(path.dirname(store));
   }

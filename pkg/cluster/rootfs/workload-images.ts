@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { resolveInRoot } from '../../base/files/resolve-in-root.ts';
@@ -19,7 +19,7 @@ import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts
 import { finishAll } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { pinnedGroup, type PackageGroup } from './package-list.ts';
-import { copyFromRoot, librariesOf, libraryDirectory } from './rootfs-files.ts';
+import { copyFromRoot, copyToLayer, librariesOf, libraryDirectory } from './rootfs-files.ts';
 import { withoutRetries } from './package-sources.ts';
 import { unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../model/state/layout.ts';
@@ -79,7 +79,7 @@ function nginxLayer(packages: string, config: Readonly<Record<string, Buffer>>, 
   const libraries = [hostArchitecture().loader, ...nginxLibraries].map((name) => `${libraryDirectory()}/${name}`);
   for (const name of ['usr/sbin/nginx', 'usr/bin/bash', ...libraries]) {
     const source = find(name);
-    if (source !== undefined) layer.addCopy(name, source, (statSync(source).mode & 0o100) === 0 ? 0o644 : 0o755);
+    if (source !== undefined) copyToLayer(layer, name, source);
   }
   for (const name of ['etc/nginx/mime.types', 'usr/share/nginx/html/index.html'])
     layer.addCopy(name, resolveInRoot(packages, name));
@@ -101,8 +101,7 @@ async function buildToolsLayer({ rootfs, layout }: ImageBuildContext): Promise<S
   const { loader } = hostArchitecture();
   const layer = new Layer();
   for (const name of [...programs, `${libraryDirectory()}/${loader}`, ...(await librariesOf(rootfs, programs))]) {
-    const source = resolveInRoot(rootfs, name);
-    layer.addCopy(`${directory}/${path.basename(name)}`, source, (statSync(source).mode & 0o100) === 0 ? 0o644 : 0o755);
+    copyToLayer(layer, `${directory}/${path.basename(name)}`, resolveInRoot(rootfs, name));
   }
   for (const tool of nginxTools) {
     const script = `#!/bin/sh\nexec /${directory}/${loader} --library-path /${directory} /${directory}/${tool} "$@"\n`;

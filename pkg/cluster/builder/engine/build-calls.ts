@@ -1,7 +1,6 @@
 /** Follows the calls with which a client of BuildKit runs a build, and shows its progress. */
 import type { IncomingHttpHeaders } from 'node:http2';
 import { PassThrough } from 'node:stream';
-import protobuf from 'protobufjs/light.js';
 import { frameMessage } from '../../../transport/grpc/message-reader.ts';
 import { digestOf } from '../../images/oci/oci.ts';
 import { withFrontendForArchive } from '../frontend/archive-context.ts';
@@ -10,6 +9,7 @@ import { deliverImages } from './naming-request.ts';
 import type { CallHooks } from './grpc-relay.ts';
 import { messageFilter } from './message-filter.ts';
 import { exportedNames, pushedNames, type Exporter } from './produced-images.ts';
+import { field, list, map, messageTypes } from './message-types.ts';
 
 /** Clients before BuildKit 0.13 have their only exporter in the request itself. */
 interface SolveRequest extends Exporter {
@@ -17,35 +17,30 @@ interface SolveRequest extends Exporter {
   readonly cache: { readonly exporters: readonly Exporter[] } | null;
 }
 
-interface SolveResponse {
-  readonly results: Readonly<Record<string, string>>;
+interface ControlMessages {
+  readonly Request: SolveRequest;
+  readonly Response: { readonly results: Readonly<Record<string, string>> };
+  readonly Status: { readonly steps: readonly object[] };
 }
 
-const map = (id: number): protobuf.IMapField => ({ id, type: 'string', keyType: 'string' });
-const schema = protobuf.Root.fromJSON({
-  nested: {
-    Exporter: { fields: { type: { id: 1, type: 'string' }, attributes: map(2) } },
-    Cache: { fields: { exporters: { id: 4, type: 'Exporter', rule: 'repeated' } } },
-    Request: {
-      fields: {
-        type: { id: 3, type: 'string' },
-        attributes: map(4),
-        cache: { id: 8, type: 'Cache' },
-        exporters: { id: 13, type: 'Exporter', rule: 'repeated' },
-      },
-    },
-    Time: { fields: { seconds: { id: 1, type: 'int64' } } },
-    Step: {
-      fields: {
-        digest: { id: 1, type: 'string' },
-        name: { id: 3, type: 'string' },
-        started: { id: 5, type: 'Time' },
-        completed: { id: 6, type: 'Time' },
-      },
-    },
-    Status: { fields: { steps: { id: 1, type: 'Step', rule: 'repeated' } } },
-    Response: { fields: { results: map(1) } },
+const control = messageTypes<ControlMessages>({
+  Exporter: { type: field(1, 'string'), attributes: map(2, 'string') },
+  Cache: { exporters: list(4, 'Exporter') },
+  Request: {
+    type: field(3, 'string'),
+    attributes: map(4, 'string'),
+    cache: field(8, 'Cache'),
+    exporters: list(13, 'Exporter'),
   },
+  Time: { seconds: field(1, 'int64') },
+  Step: {
+    digest: field(1, 'string'),
+    name: field(3, 'string'),
+    started: field(5, 'Time'),
+    completed: field(6, 'Time'),
+  },
+  Status: { steps: list(1, 'Step') },
+  Response: { results: map(1, 'string') },
 });
 
 /** Returns the hooks with which a build succeeds only when all nodes have the images that it has named. */
@@ -55,14 +50,14 @@ function solveHooks(engine: BuildEngine, willPush: (names: readonly string[]) =>
   let releaseNames: (() => void) | undefined;
   return {
     requestFilter: messageFilter((message) => {
-      const request = schema.lookupType('Request').decode(message) as unknown as SolveRequest;
+      const request = control.decode('Request', message);
       exporters = request.exporters.length > 0 ? request.exporters : [request];
       willPush([...exporters, ...(request.cache?.exporters ?? [])].flatMap(pushedNames));
       releaseNames ??= engine.names.claim(exporters.flatMap(exportedNames));
       return [message];
     }),
     responseFilter: messageFilter((message) => {
-      const { results } = schema.lookupType('Response').decode(message) as unknown as SolveResponse;
+      const { results } = control.decode('Response', message);
       // The results of several exporters overwrite each other.
       digest = exporters.length === 1 ? results['containerimage.digest'] : undefined;
       return [message];
@@ -84,7 +79,7 @@ function solveHooks(engine: BuildEngine, willPush: (names: readonly string[]) =>
 function finishedStep(name: string): Buffer {
   const now = { seconds: Math.floor(Date.now() / 1000) };
   const steps = [{ digest: digestOf(name), name, started: now, completed: now }];
-  return frameMessage(Buffer.from(schema.lookupType('Status').encode({ steps }).finish()));
+  return frameMessage(control.encode('Status', { steps }));
 }
 
 /** Returns the hooks that show the advice to prune, if there is any, as the last step of a build. */

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import path from 'node:path';
@@ -154,14 +154,13 @@ async function startDaemons(setup: EngineSetup, launch: EngineLaunch): Promise<C
     await stop();
     throw err;
   }
-  const isUsable = (): boolean => daemons.isRunning();
   return {
     socket: path.join(sockets, builderSockets.dockerd),
     containerdSocket: socket,
     names,
     gateway,
     completeImage: (digest, logins) => transfer.completeImage(digest, logins),
-    isUsable,
+    isUsable: () => daemons.isRunning(),
     stop,
   };
 }
@@ -179,10 +178,7 @@ async function preparePrograms(setup: EngineSetup, cache: BuildCache): Promise<s
 /** A store has the databases of one version of Docker, and its files have the owners of one mapping of IDs. */
 function storeKind(programs: string, sandboxPid: number): string {
   const idMaps = ['uid_map', 'gid_map'].map((name) => readValue(`/proc/${sandboxPid}/${name}`));
-  return createHash('sha256')
-    .update([path.basename(programs), ...idMaps].join())
-    .digest('hex')
-    .slice(0, 12);
+  return hash('sha256', [path.basename(programs), ...idMaps].join()).slice(0, 12);
 }
 
 export async function startBuildEngine(setup: EngineSetup, events: EngineEvents): Promise<BuildEngine> {

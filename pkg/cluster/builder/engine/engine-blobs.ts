@@ -6,7 +6,7 @@ import { ignoreErrno } from '../../../base/errors.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { blobsOfImage, BlobStores, targetOfImage, type StoredImage } from '../../images/oci/blob-stores.ts';
 import { namedRow } from '../../images/oci/image-archives.ts';
-import { markPulled } from '../../images/oci/layout-index.ts';
+import { encodeIndex, markPulled } from '../../images/oci/layout-index.ts';
 import { linkOrCopy, OciLayout } from '../../images/oci/oci-layout.ts';
 import { blobFile } from '../../images/oci/oci.ts';
 import { clusterBlobStores, imagePlaces } from '../../images/store/cluster-images.ts';
@@ -83,7 +83,7 @@ export async function loadEngineImages(
     for (const image of images) {
       await linkImageBlobs(image, new OciLayout(layout).blobs, engine, cluster);
     }
-    await writeFile(path.join(layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
+    await writeFile(path.join(layout, 'index.json'), encodeIndex(manifests));
     return load(layout);
   });
   // Another command may have replaced the image already.

@@ -1,8 +1,8 @@
 /** The stream in which a client sends a directory to BuildKit. */
 import type { Transform } from 'node:stream';
-import protobuf from 'protobufjs/light.js';
 import { assert } from '../../../base/assert.ts';
 import { buildKitMessageBytesMax, messageFilter } from './message-filter.ts';
+import { field, messageTypes } from './message-types.ts';
 
 interface TransferPacket {
   readonly type: number;
@@ -12,8 +12,8 @@ interface TransferPacket {
   readonly data: Uint8Array;
 }
 
-const transferPacket = protobuf.Type.fromJSON('Packet', {
-  fields: { type: { id: 1, type: 'int32' }, id: { id: 3, type: 'uint32' }, data: { id: 4, type: 'bytes' } },
+const transfer = messageTypes<{ readonly Packet: TransferPacket }>({
+  Packet: { type: field(1, 'int32'), id: field(3, 'uint32'), data: field(4) },
 });
 const dataType = 2;
 
@@ -21,7 +21,7 @@ const dataType = 2;
 export function editTransferredFiles(edit: (text: string) => string): Transform {
   const contents = new Map<number, string>();
   return messageFilter((message) => {
-    const { type, id, data } = transferPacket.decode(message) as unknown as TransferPacket;
+    const { type, id, data } = transfer.decode('Packet', message);
     if (type !== dataType) {
       return [message];
     }
@@ -33,7 +33,7 @@ export function editTransferredFiles(edit: (text: string) => string): Transform 
       return [];
     }
     const edited = Buffer.from(edit(text), 'latin1');
-    const packet = Buffer.from(transferPacket.encode({ type, id, data: edited }).finish());
+    const packet = transfer.encode('Packet', { type, id, data: edited });
     return edited.length === 0 ? [message] : [packet, message];
   });
 }

@@ -99,13 +99,10 @@ export class RegistryGateway {
   }
 
   async #listen(address: string, port: number, accept: (client: Duplex) => void): Promise<void> {
-    const endpoint = `${address}:${port}`;
     const onConnection = (client: Socket): void => accept(client.setNoDelay(true));
-    if (!this.#listeners.has(endpoint)) {
-      const listener = this.#options.openPort(address, port).then((server) => server.on('connection', onConnection));
-      this.#listeners.set(endpoint, listener);
-    }
-    await this.#listeners.get(endpoint);
+    const open = async (): Promise<Server> =>
+      (await this.#options.openPort(address, port)).on('connection', onConnection);
+    await this.#listeners.getOrInsertComputed(`${address}:${port}`, open);
   }
 
   /** Go programs never use a proxy for a loopback address, so the host's port must exist in the engine's namespace. */

@@ -4,7 +4,7 @@
  */
 import { must } from '../../../base/assert.ts';
 import { digestOf } from '../../images/oci/oci.ts';
-import { frontendImage } from '../dockerfile/adapt-dockerfile.ts';
+import { adaptDockerfile, frontendImage } from '../dockerfile/adapt-dockerfile.ts';
 import { decodeFrontendMessage, encodeFrontendMessage, type FrontendMessage, type FrontendResult } from './messages.ts';
 
 export type CompileRequest = Pick<FrontendMessage<'SolveRequest'>, 'options' | 'inputs'>;
@@ -61,7 +61,6 @@ function frontendInput(name: string, operations: readonly Buffer[]): Buffer {
 export async function adaptArchiveBuild(
   request: CompileRequest,
   compile: (request: CompileRequest) => Promise<FrontendResult>,
-  editDockerfile: (text: string) => string,
 ): Promise<CompileRequest> {
   const { inputs } = request;
   const options = withoutOptions(request.options, syntaxOption);
@@ -70,7 +69,7 @@ export async function adaptArchiveBuild(
   const report = Buffer.from(must(metadata['result.json'], 'the linter has a result')).toString();
   const [source] = (JSON.parse(report) as { readonly sources: readonly [DockerfileSource] }).sources;
   const original = Buffer.from(source.data ?? '', 'base64').toString('latin1');
-  const adapted = editDockerfile(original);
+  const adapted = adaptDockerfile(original);
   if (adapted === original) {
     // The file's own `# syntax=` line applies again.
     return { inputs, options: withoutOptions(options, 'cmdline', 'source') };

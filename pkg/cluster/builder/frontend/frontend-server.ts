@@ -11,7 +11,7 @@ import type { Logger } from '../../../base/log.ts';
 import { Layer } from '../../images/oci/layer.ts';
 import { OciLayout } from '../../images/oci/oci-layout.ts';
 import { NodeImages } from '../../images/registry/layout-registry.ts';
-import { adaptDockerfile, frontendImage } from '../dockerfile/adapt-dockerfile.ts';
+import { frontendImage } from '../dockerfile/adapt-dockerfile.ts';
 import { withoutLongHeaders } from '../engine/long-headers.ts';
 import { runFrontend } from './run-frontend.ts';
 
@@ -112,7 +112,7 @@ export class FrontendServer {
       if (key === this.#key && environment !== undefined) {
         const connection = await withoutLongHeaders(client, this.#setup.sockets);
         const options = frontendOptions(Buffer.from(environment, 'base64').toString());
-        await runFrontend(connection, options, adaptDockerfile);
+        await runFrontend(connection, options);
       }
     } catch (err) {
       this.#setup.logger.warn({ cause: errorMessage(err) }, 'the frontend has lost its build');

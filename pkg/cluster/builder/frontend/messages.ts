@@ -1,5 +1,5 @@
 /** The messages of BuildKit's frontend API. A field that the frontend only passes on is declared as bytes. */
-import protobuf from 'protobufjs/light.js';
+import { field, list, map, messageTypes } from '../engine/message-types.ts';
 
 export interface CopyAction {
   readonly src: string;
@@ -53,6 +53,8 @@ export interface FrontendResult {
   readonly metadata: Readonly<Record<string, Uint8Array>>;
 }
 
+export type FrontendOptions = Readonly<Record<string, string>>;
+
 interface Messages {
   readonly Input: { readonly digest: string };
   readonly NamedGraph: { readonly name: string; readonly graph: Partial<BuildGraph> };
@@ -64,7 +66,7 @@ interface Messages {
   readonly SolveRequest: {
     readonly graph: BuildGraph;
     readonly frontend: string;
-    readonly options: Readonly<Record<string, string>>;
+    readonly options: FrontendOptions;
     readonly allowResultReturn: boolean;
     readonly allowResultArrayRef: boolean;
     readonly cacheImports: readonly object[];
@@ -76,10 +78,6 @@ interface Messages {
 }
 
 export type FrontendMessage<Name extends keyof Messages> = Messages[Name];
-
-const field = (id: number, type = 'bytes'): protobuf.IField => ({ id, type });
-const list = (id: number, type = 'bytes'): protobuf.IField => ({ id, type, rule: 'repeated' });
-const map = (id: number, type: string): protobuf.IMapField => ({ id, type, keyType: 'string' });
 
 const fieldsByMessage = {
   Copy: {
@@ -148,17 +146,4 @@ const fieldsByMessage = {
   ReturnResponse: {},
 };
 
-const schema = protobuf.Root.fromJSON({
-  nested: Object.fromEntries(Object.entries(fieldsByMessage).map(([name, fields]) => [name, { fields }])),
-});
-
-export function encodeFrontendMessage<Name extends keyof Messages>(
-  name: Name,
-  message: Partial<Messages[Name]>,
-): Buffer {
-  return Buffer.from(schema.lookupType(name).encode(message).finish());
-}
-
-export function decodeFrontendMessage<Name extends keyof Messages>(name: Name, bytes: Uint8Array): Messages[Name] {
-  return schema.lookupType(name).decode(bytes) as unknown as Messages[Name];
-}
+export const { encode: encodeFrontendMessage, decode: decodeFrontendMessage } = messageTypes<Messages>(fieldsByMessage);

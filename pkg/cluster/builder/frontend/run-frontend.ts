@@ -9,11 +9,8 @@ import { frameMessage, messageHeaderBytes } from '../../../transport/grpc/messag
 import { buildKitSessionOptions } from '../engine/grpc-relay.ts';
 import { adaptArchiveBuild, isDockerfileInArchive, type CompileRequest } from './archive-context.ts';
 import { keepParents } from './keep-parents.ts';
-import { decodeFrontendMessage, encodeFrontendMessage } from './messages.ts';
+import { decodeFrontendMessage, encodeFrontendMessage, type FrontendOptions } from './messages.ts';
 import type { FrontendMessage, FrontendResult, GraphReference } from './messages.ts';
-
-type FrontendOptions = Readonly<Record<string, string>>;
-type EditDockerfile = (text: string) => string;
 
 const unknownErrorCode = 2;
 
@@ -49,11 +46,7 @@ async function call<Method extends 'Inputs' | 'Solve' | 'Return'>(
 }
 
 /** No step runs yet: BuildKit evaluates only the graphs that the frontend returns. */
-async function compile(
-  session: ClientHttp2Session,
-  options: FrontendOptions,
-  edit: EditDockerfile,
-): Promise<FrontendResult> {
+async function compile(session: ClientHttp2Session, options: FrontendOptions): Promise<FrontendResult> {
   const cacheImports = JSON.parse(options['cache-imports'] ?? '[]') as readonly object[];
   const solve = async (request: Partial<FrontendMessage<'SolveRequest'>>): Promise<FrontendResult> =>
     (await call(session, 'Solve', { ...request, allowResultReturn: true, allowResultArrayRef: true })).result;
@@ -71,7 +64,7 @@ async function compile(
     solve({ frontend: 'dockerfile.v0', ...request });
   const request = { options, inputs };
   const result = await callBuiltIn(
-    isDockerfileInArchive(options) ? await adaptArchiveBuild(request, callBuiltIn, edit) : request,
+    isDockerfileInArchive(options) ? await adaptArchiveBuild(request, callBuiltIn) : request,
   );
   if (result.platforms === null) {
     return { ...result, reference: result.reference && (await rewrite(result.reference)) };
@@ -89,10 +82,10 @@ function errorStatus(err: unknown): Buffer {
 }
 
 /** Serves one build. `connection` is the standard input and output of the frontend's container. */
-export async function runFrontend(connection: Duplex, options: FrontendOptions, edit: EditDockerfile): Promise<void> {
+export async function runFrontend(connection: Duplex, options: FrontendOptions): Promise<void> {
   const session = connect('http://localhost', { ...buildKitSessionOptions, createConnection: () => connection });
   session.on('error', () => undefined);
-  const outcome = await compile(session, options, edit).then(
+  const outcome = await compile(session, options).then(
     (result) => ({ result }),
     (err: unknown) => ({ status: errorStatus(err) }),
   );

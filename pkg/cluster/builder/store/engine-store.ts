@@ -3,12 +3,11 @@ import { statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { syncDirectory } from '../../../base/files/replace-file.ts';
-import { listDirectory } from '../../host/proc.ts';
+import { currentBootId, listDirectory } from '../../host/proc.ts';
 import { removePath } from '../../host/removal.ts';
 import { contentStore } from '../../images/store/cluster-images.ts';
 import { textFormat } from '../../model/state/formats.ts';
 import { StoredFile } from '../../model/state/stored-file.ts';
-import { currentBootId } from '../../host/proc.ts';
 
 /** `identity` has the inode and the change time of `origin`, which no copy of the store can keep. */
 const originFile = 'origin';

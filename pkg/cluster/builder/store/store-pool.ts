@@ -2,17 +2,19 @@
  * Lends the user's stores to the engines of clusters. All engines prefer the first store, and an idle one hands it over
  * when it is asked. The others exist so that a long build does not hold up other clusters.
  */
+import { randomUUID } from 'node:crypto';
 import { accessSync, constants, mkdirSync, statfsSync, statSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { attempt } from '../../../base/errors.ts';
+import { socketsIn, tryLock } from '../../../base/files/socket-lock.ts';
 import { cacheDirectory, type Environment } from '../../host/host-user.ts';
 import { listDirectory } from '../../host/proc.ts';
 import { removeEmpty } from '../../host/removal.ts';
 import { isTrustedCache } from '../../host/user-cache.ts';
 import { buildStores } from '../../model/state/layout.ts';
 import { EngineStore } from './engine-store.ts';
-import { tryLockStore, type Contender } from './store-lock.ts';
 
 export interface BorrowedStore {
   readonly store: EngineStore;
@@ -43,20 +45,34 @@ export function canShareStores(env: Environment, clusterDirectory: string): bool
   return attempt(isSuitable) ?? false;
 }
 
-/** Keeps waiting while the store changes hands. Returns undefined when one holder has kept it for `waitMs`. */
+interface Contender {
+  /** Whether to ask the holder for the store. */
+  readonly asks: boolean;
+  /** Is called whenever another process asks for the store. */
+  readonly onWanted?: () => void;
+}
+
+/**
+ * Keeps waiting while the store changes hands. Returns undefined when one holder has kept it for `waitMs`. The lock is
+ * a socket, because the docker driver's clusters share stores, but cannot see each other's PIDs.
+ */
 async function lockWithin(
   store: EngineStore,
   waitMs: number,
-  contender: Contender,
+  { asks, onWanted }: Contender,
 ): Promise<BorrowedStore | undefined> {
+  // The sockets are beside the store, so that its holder can remove it.
+  const { dir, base } = path.parse(store.directory);
   let firstSeenMs = new Map<string, number>();
   for (;;) {
-    const result = await tryLockStore(store.directory, contender);
-    if (result.isLocked) {
-      return { store, unlock: result.unlock };
+    await mkdir(dir, { recursive: true, mode: 0o700 });
+    const result = await tryLock(socketsIn(dir, onWanted), randomUUID(), `.${base}-`);
+    if ('release' in result) {
+      return { store, unlock: result.release };
     }
+    for (const holder of result.holders.values()) holder.leave(asks);
     const nowMs = performance.now();
-    firstSeenMs = new Map(result.holders.map((holder) => [holder, firstSeenMs.get(holder) ?? nowMs]));
+    firstSeenMs = new Map(result.holders.keys().map((holder) => [holder, firstSeenMs.get(holder) ?? nowMs]));
     if (nowMs - Math.min(...firstSeenMs.values()) >= waitMs) {
       return undefined;
     }

@@ -7,7 +7,6 @@ import { mustRun } from '../../../../pkg/cluster/host/run-command.ts';
 import { Layer } from '../../../../pkg/cluster/images/oci/layer.ts';
 import { imageName } from '../../../../pkg/cluster/images/oci/layout-index.ts';
 import { OciLayout } from '../../../../pkg/cluster/images/oci/oci-layout.ts';
-import { baseLayerFile } from '../../../../pkg/cluster/rootfs/component-images.ts';
 import { pathVariable } from '../../../../pkg/cluster/rootfs/image-build.ts';
 import { cacheFiles } from '../../../../pkg/cluster/model/state/layout.ts';
 import { repository } from '../../../support/checkout.ts';
@@ -46,7 +45,7 @@ export async function provideImages(cache: string): Promise<string> {
   await removePath(layout.directory);
   await mustRun('cp', ['-al', cacheFiles.layout.pathIn(cache), layout.directory]);
   await layout.removeRefs((image) => !/\/(pause|nginx|busybox):/.test(imageName(image)));
-  const base = await layout.addLayerFile(baseLayerFile(cache));
+  const base = await layout.addLayerFile(cacheFiles.baseLayer.pathIn(cache));
   for (const [program, name] of Object.entries(imageNames)) {
     const layer = new Layer();
     layer.addCopy(`usr/local/bin/${program}`, upstreamProgram(program), 0o755);
