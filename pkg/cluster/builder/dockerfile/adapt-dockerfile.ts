@@ -1,38 +1,16 @@
 /** Adapts a Dockerfile to the frontend that is built into Debian's BuildKit. */
 import { markedCopy, parentsMarker, parseParentsCopy } from './copy-parents.ts';
-import { readInstructions, type Instruction } from './instructions.ts';
+import { parseDockerfile, type Instruction } from './instructions.ts';
 import { withoutParentsFlag } from './onbuild-parents.ts';
 
 /** The engine's service is the registry of Coxswain's frontend, which adds `COPY --parents` to the built-in one. */
 export const frontendRegistry = 'coxswain.invalid';
 export const frontendImage = `${frontendRegistry}/dockerfile:parents`;
 
-/** In UTF-8, and as the bytes of that encoding. */
-const byteOrderMark = /^(\uFEFF|\xEF\xBB\xBF)/;
 /** As bytes, and as what decoding those as UTF-8 makes of them. */
 const utf16Mark = /^(\xFF\xFE|\xFE\xFF|\uFFFD\uFFFD)/;
-const directivePattern = /^[ \t]*#[ \t]*(syntax|escape|check)[ \t]*=[ \t]*(\S+)/i;
 /** Docker's own frontend, from any mirror. */
 const standardFrontend = /(^|\/)docker\/dockerfile(-upstream)?([:@]|$)/;
-
-interface Directive {
-  readonly index: number;
-  readonly value: string;
-}
-
-/** Directives end at the first line that is anything else. */
-function readDirectives(lines: readonly string[]): ReadonlyMap<string, Directive> {
-  const directives = new Map<string, Directive>();
-  for (const [index, line] of lines.entries()) {
-    const [, name, value] = directivePattern.exec(line) ?? [];
-    if (name !== undefined && value !== undefined) {
-      directives.set(name.toLowerCase(), { index, value });
-    } else if (index > 0 || !line.startsWith('#!')) {
-      break;
-    }
-  }
-  return directives;
-}
 
 /** Returns undefined if the instruction stays as it is. */
 function adaptInstruction({ text, start }: Instruction, escape: string): string | undefined {
@@ -57,7 +35,7 @@ function withoutRelabeling({ text, start, end }: Instruction, lines: readonly st
 
 /** Returns the image of a frontend other than Docker's, if the Dockerfile names one. */
 export function customFrontend(text: string): string | undefined {
-  const syntax = readDirectives(text.replace(byteOrderMark, '').split('\n')).get('syntax')?.value;
+  const syntax = parseDockerfile(text).directives.get('syntax')?.value;
   return syntax === undefined || standardFrontend.test(syntax) ? undefined : syntax;
 }
 
@@ -71,11 +49,9 @@ export function adaptDockerfile(text: string): string {
     return text;
   }
 
-  const lines = text.replace(byteOrderMark, '').split('\n');
-  const directives = readDirectives(lines);
+  const { lines, directives, escape, instructions } = parseDockerfile(text);
   const syntax = directives.get('syntax');
-  const escape = directives.get('escape')?.value ?? '\\';
-  for (const instruction of readInstructions(lines, escape)) {
+  for (const instruction of instructions) {
     const { start, end } = instruction;
     lines.splice(start, end - start, ...withoutRelabeling(instruction, lines));
     const replacement = adaptInstruction(instruction, escape);

@@ -7,6 +7,9 @@ test.each([
   ['FROM a:1 AS a\nCOPY --from=a / /\nCOPY --from=0 / /\nCOPY --link --from=b:1 / /', ['a:1', 'b:1']],
   ['RUN --mount=type=bind,from=a:1,target=/a mail --from=b', ['a:1']],
   ['# FROM a\nRUN echo \\\n# comment\n  from b\nRUN python <<-"END"\nfrom c import d\n\tEND\nFROM e:1', ['e:1']],
+  ['RUN echo $((1 <<BITS))\nFROM a:1', ['a:1']],
+  ['# escape=`\nFROM a:1\nENV SEPARATOR=\\\nFROM b:1', ['a:1', 'b:1']],
+  ['# escape=`\nFROM `\n  a:1 AS `\n  a\nRUN echo `\n  from b\nCOPY `\n  --from=c:1 / /\nFROM a', ['a:1', 'c:1']],
 ])('%j refers to %j', (dockerfile, names) => {
   expect(dockerfileImages(dockerfile, { TAG: 'given' })).toEqual(names.map((name) => `docker.io/library/${name}`));
   expect(replaceDockerfileImages(dockerfile, {}, () => undefined)).toBe(dockerfile);

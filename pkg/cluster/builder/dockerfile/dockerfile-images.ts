@@ -1,33 +1,6 @@
 /** Finds the images that a Dockerfile refers to, and replaces them. */
 import { fullImageName } from '../../images/oci/layout-index.ts';
-
-/** Splits a Dockerfile into instructions, comments and the bodies of here-documents. Joining them gives the text back. */
-function* splitDockerfile(dockerfile: string): Generator<{ readonly keyword?: string; readonly text: string }> {
-  const lines = dockerfile.split(/(?<=\n)/);
-  const isIgnored = (line: string): boolean => /^\s*(#|$)/.test(line);
-  const takeThrough = (isLast: (line: string) => boolean): string => {
-    const last = lines.findIndex(isLast);
-    return lines.splice(0, last < 0 ? lines.length : last + 1).join('');
-  };
-  while (lines[0] !== undefined) {
-    if (isIgnored(lines[0])) {
-      yield { text: takeThrough(isIgnored) };
-      continue;
-    }
-    const text = takeThrough((line) => !isIgnored(line) && !/\\\s*$/.test(line));
-    yield {
-      keyword: text
-        .trim()
-        .replace(/\s[^]*/, '')
-        .toUpperCase(),
-      text,
-    };
-    for (const [, delimiter] of text.matchAll(/\s\d?<<-?["']?([A-Za-z_][\w.-]*)/g)) {
-      const isDelimiter = (line: string): boolean => line.trim() === delimiter;
-      if (lines.some(isDelimiter)) yield { text: takeThrough(isDelimiter) };
-    }
-  }
-}
+import { parseDockerfile } from './instructions.ts';
 
 /** Expands $NAME, ${NAME} and ${NAME:-DEFAULT}. Other forms and unknown variables stay, for the builder to expand. */
 function expandArguments(word: string, values: ReadonlyMap<string, string>): string {
@@ -60,7 +33,8 @@ export function replaceDockerfileImages(
     const name = isStage ? undefined : fullImageName(reference);
     return (name && replace(name)) ?? word;
   };
-  const parts = [...splitDockerfile(dockerfile)].map(({ keyword, text }) => {
+  const replaceInInstruction = (text: string): string => {
+    const keyword = /\S+/.exec(text)?.[0].toUpperCase();
     if (keyword === 'ARG' && stageCount === 0) {
       for (const [, name = '', fallback = ''] of text.trim().matchAll(/\s(\w+)(?:=(\S*))?/g)) {
         if (isPlatformArgument(name)) continue;
@@ -68,17 +42,21 @@ export function replaceDockerfileImages(
       }
     }
     if (keyword === 'COPY' || keyword === 'RUN') {
-      const replaceInFlags = (flags: string): string => flags.replace(/(?<=\bfrom=)[^\s,\\]+/g, replaceWord);
-      return text.replace(/^\s*\w+([\s\\]+--\S+)+/, replaceInFlags);
+      const replaceInFlags = (flags: string): string => flags.replace(/(?<=\bfrom=)[^\s,\\`]+/g, replaceWord);
+      return text.replace(/^\s*\w+([\s\\`]+--\S+)+/, replaceInFlags);
     }
     if (keyword !== 'FROM') return text;
-    const replaced = text.replace(/(?<=^\s*FROM(?:[\s\\]+--\S+)*[\s\\]+)[^\s\\-][^\s\\]*/i, replaceWord);
-    const stage = /\sAS[\s\\]+([\w.-]+)/i.exec(text)?.[1];
+    const replaced = text.replace(/(?<=^\s*FROM(?:[\s\\`]+--\S+)*[\s\\`]+)[^\s\\`-][^\s\\`]*/i, replaceWord);
+    const stage = /\sAS[\s\\`]+([\w.-]+)/i.exec(text)?.[1];
     if (stage !== undefined) stages.add(stage.toLowerCase());
     stageCount++;
     return replaced;
-  });
-  return parts.join('');
+  };
+  const { lines, instructions } = parseDockerfile(dockerfile);
+  for (const { start, end } of instructions) {
+    lines.splice(start, end - start, ...replaceInInstruction(lines.slice(start, end).join('\n')).split('\n'));
+  }
+  return lines.join('\n');
 }
 
 /** Returns the full names of the images that a Dockerfile refers to. */

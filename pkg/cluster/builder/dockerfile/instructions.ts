@@ -7,6 +7,29 @@ export interface Instruction {
   readonly end: number;
 }
 
+/** In UTF-8, and as the bytes of that encoding. */
+const byteOrderMark = /^(\uFEFF|\xEF\xBB\xBF)/;
+const directivePattern = /^[ \t]*#[ \t]*(syntax|escape|check)[ \t]*=[ \t]*(\S+)/i;
+
+interface Directive {
+  readonly index: number;
+  readonly value: string;
+}
+
+/** Directives end at the first line that is anything else. */
+function readDirectives(lines: readonly string[]): ReadonlyMap<string, Directive> {
+  const directives = new Map<string, Directive>();
+  for (const [index, line] of lines.entries()) {
+    const [, name, value] = directivePattern.exec(line) ?? [];
+    if (name !== undefined && value !== undefined) {
+      directives.set(name.toLowerCase(), { index, value });
+    } else if (index > 0 || !line.startsWith('#!')) {
+      break;
+    }
+  }
+  return directives;
+}
+
 const isBlankOrComment = (line: string): boolean => /^[ \t\r]*(#|$)/.test(line);
 
 /** Splits at the spaces that are outside of quotes. The words keep their quotes. */
@@ -28,7 +51,7 @@ function heredocEnds(text: string): readonly ((line: string) => boolean)[] {
 }
 
 /** Finds the instructions of a Dockerfile. `escape` is the character that continues a line. */
-export function readInstructions(lines: readonly string[], escape: string): readonly Instruction[] {
+function readInstructions(lines: readonly string[], escape: string): readonly Instruction[] {
   const instructions: Instruction[] = [];
   let openHeredocs: ReturnType<typeof heredocEnds> = [];
   let start: number | undefined;
@@ -50,9 +73,25 @@ export function readInstructions(lines: readonly string[], escape: string): read
     }
     text += trimmed;
     instructions.push({ text, start, end: index + 1 });
-    openHeredocs = heredocEnds(text);
+    // Without an end, it is the shift operator of a shell.
+    openHeredocs = heredocEnds(text).filter((isEnd) => lines.slice(index + 1).some(isEnd));
     start = undefined;
     text = '';
   }
   return instructions;
+}
+
+interface Dockerfile {
+  /** They lack the byte-order mark. */
+  readonly lines: string[];
+  readonly directives: ReadonlyMap<string, Directive>;
+  readonly escape: string;
+  readonly instructions: readonly Instruction[];
+}
+
+export function parseDockerfile(text: string): Dockerfile {
+  const lines = text.replace(byteOrderMark, '').split('\n');
+  const directives = readDirectives(lines);
+  const escape = directives.get('escape')?.value ?? '\\';
+  return { lines, directives, escape, instructions: readInstructions(lines, escape) };
 }
