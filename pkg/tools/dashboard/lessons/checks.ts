@@ -6,7 +6,23 @@ import { isReady, lessonPods, type LessonState, podsOf } from './lesson-state.ts
 const containersOf = ({ pod }: PodView): readonly Container[] => pod.spec.containers;
 const commandOf = ({ command = [], args = [] }: Container): string => [...command, ...args].join(' ');
 
-export const containerCommandLine = (pod: PodView): string => containersOf(pod).map(commandOf).join('\n');
+/** Matches the start of a command line, or of a command in a script, up to the name of the program. */
+const commandStart = /(?:^|[;&|\n]|\b(?:sh -\w*c|exec|if|then|do|timeout \S+|entrypoint\.sh) )\s*(?:\S*\/)?/;
+
+/** Reports whether a command line runs a program that matches `pattern`, and does not merely mention it. */
+const invokes = (commandLine: string, pattern: string): boolean =>
+  new RegExp(commandStart.source + pattern).test(commandLine);
+
+/** Reports whether the last two dates in the output of `kubectl logs --timestamps` are about a minute apart. */
+export function printsDateEveryMinute(log: string): boolean {
+  const times = [...log.matchAll(/^(?<timestamp>(?<year>\d{4})-\S+T\d\d(?<minute>:\d\d)\S+) (?<text>.*)$/gm)]
+    .map(({ groups }) => groups as Readonly<Record<'timestamp' | 'year' | 'minute' | 'text', string>>)
+    .filter(({ year, minute, text }) => text.includes(year) || text.includes(minute))
+    .map(({ timestamp }) => Date.parse(timestamp));
+  const [last, previous] = times.toReversed();
+  if (last === undefined || previous === undefined) return false;
+  return Math.abs(last - previous - 60_000) <= 10_000;
+}
 
 /** Reports whether a workload has at least `count` pods, and all of them are ready and pass a test. */
 export const everyPod = (state: LessonState, name: string, test: (pod: PodView) => boolean, count = 1): boolean =>
@@ -18,7 +34,7 @@ export const runsImage = (pod: PodView, name: string, tag = /^/): boolean =>
     const [, repository, version = 'latest'] =
       /^(?:[\w.-]+\.\w+\/(?:docker\/)?)?(?:library\/)?([^:@]+)(?::([^@]+))?/.exec(container.image ?? '') ?? [];
     const command = commandOf(container);
-    return repository === name && tag.test(version) && (command === '' || command.includes(name));
+    return repository === name && tag.test(version) && (command === '' || invokes(command, name));
   });
 
 /** Reports whether a pod may use more memory than `amount`. With too little, it is still Ready between its crashes. */
@@ -33,7 +49,7 @@ export const probesPort80 = (pod: PodView): boolean =>
     const port = (probe?.httpGet ?? probe?.tcpSocket)?.port;
     if (port !== undefined) return (ports.find(({ name }) => name === port)?.containerPort ?? port) === 80;
     const command = probe?.exec?.command?.join(' ') ?? '';
-    return /\b(?:curl|wget|nc)\b[^;|]*(?:localhost|127\.0\.0\.1)(?![: ](?!80\b)\d)[^;|]*$/.test(command);
+    return invokes(command, /(?:curl|wget|nc)\b[^;|]*(?:localhost|127\.0\.0\.1)(?![: ](?!80\b)\d)[^;|]*$/.source);
   });
 
 export const mountsClaim = (pod: PodView): boolean =>
@@ -78,7 +94,10 @@ export function readsFromConfigMap(pod: PodView, list: string, key: string, valu
 /** Reports whether the lesson's client pod is unchanged and gets responses from a Service. */
 export const clientReaches = (state: LessonState, service: string): boolean =>
   everyPod(state, 'visitor', (pod) =>
-    containersOf(pod).some(({ readinessProbe }) => readinessProbe?.exec?.command?.includes(`http://${service}`)),
+    containersOf(pod).some(({ readinessProbe }) => {
+      const command = readinessProbe?.exec?.command ?? [];
+      return command[0] === 'wget' && command.includes(`http://${service}`);
+    }),
   );
 
 /** Reports whether a Service routes to the pods of the workload with the same name, and to no others. */

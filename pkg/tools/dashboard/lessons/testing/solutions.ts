@@ -16,6 +16,9 @@ const patchPods = (name: string, spec: object): string => patch(`deployment ${na
 const patchContainer = (name: string, change: object): string =>
   patchPods(name, { containers: [{ name: 'nginx', ...change }] });
 
+const clockScript = (script: string): string =>
+  patchPods('clock', { containers: [{ name: 'clock', command: ['sh', '-c', script] }] });
+
 const claim = (name: string, storageClassName: string): string =>
   JSON.stringify({
     apiVersion: 'v1',
@@ -82,11 +85,8 @@ export const solutions: Solutions = {
     ['kubectl delete deployment shop', 'kubectl create deployment shop --image=docker.io/library/nginx'],
   ],
   'wrong-command': [
-    [
-      patchPods('clock', {
-        containers: [{ name: 'clock', command: ['sh', '-c', 'while true; do date; sleep 60; done'] }],
-      }),
-    ],
+    [clockScript('while true; do date; sleep 60; done')],
+    [clockScript('while sleep 1m; do date +%T; done')],
   ],
   'missing-config': [
     ['kubectl create configmap price-list --from-literal=currency=EUR'],
@@ -176,6 +176,7 @@ const red = [
 export const wrongSolutions: Solutions = {
   'first-pod': [
     ['kubectl run a --image=ngnix', 'kubectl run b --image=my-nginx', 'kubectl run c --image=nginx -- sleep 1d'],
+    [`kubectl run web --image=nginx -- sh -c 'echo nginx; sleep 1d'`],
   ],
   deployment: [['kubectl run web --image=nginx', 'kubectl create deployment other --image=httpd']],
   scale: [
@@ -199,6 +200,7 @@ export const wrongSolutions: Solutions = {
   ],
   probe: [
     [patchContainer('web', { readinessProbe: { exec: { command: ['true'] } } })],
+    [patchContainer('web', { readinessProbe: { exec: { command: ['echo', 'curl', 'localhost'] } } })],
     [patchContainer('web', { livenessProbe: { httpGet: { port: 80 } } })],
   ],
   volume: [[patchPods('notes', emptyDir('data'))], [apply(volume('other', 'other')), apply(claim('data', 'other'))]],
@@ -207,7 +209,11 @@ export const wrongSolutions: Solutions = {
     ['kubectl delete pods --all'],
   ],
   'bad-image': [['kubectl set image deployment/shop nginx=ngnix'], ['kubectl set image deployment/shop nginx=shop']],
-  'wrong-command': [[patchPods('clock', { containers: [{ name: 'clock', command: ['sleep', '1d'] }] })]],
+  'wrong-command': [
+    [patchPods('clock', { containers: [{ name: 'clock', command: ['sleep', '1d'] }] })],
+    [clockScript('while true; do echo date; sleep 60; done')],
+    [clockScript('while true; do date; sleep 600; done')],
+  ],
   'missing-config': [
     ['kubectl set env deployment/prices CURRENCY-'],
     ['kubectl create configmap price-list --from-literal=CURRENCY=EUR'],
@@ -238,7 +244,10 @@ export const wrongSolutions: Solutions = {
     ['kubectl rollout pause deployment/web', 'kubectl delete pods --field-selector=status.phase=Pending --wait=false'],
     ['kubectl delete replicasets --all --cascade=orphan'],
   ],
-  'endless-job': [['kubectl delete job import', 'kubectl create job import --image=busybox -- date']],
+  'endless-job': [
+    ['kubectl delete job import', 'kubectl create job import --image=busybox -- date'],
+    ['kubectl delete job import', 'kubectl create job import --image=busybox -- echo until wget'],
+  ],
   suspended: [['kubectl create job once --from=cronjob/report']],
   autoscaler: [['kubectl set resources deployment busy --requests=memory=100Mi']],
   'missing-role': [

@@ -2,11 +2,12 @@ import type { Lesson } from '../lesson.ts';
 import {
   everyPod,
   mayUseMoreMemory,
-  containerCommandLine,
+  printsDateEveryMinute,
   probesPort80,
   requiresVariable,
   runsImage,
 } from '../checks.ts';
+import { isReady } from '../lesson-state.ts';
 import { nginxDeployment } from './web.ts';
 
 const topic = 'pods';
@@ -56,8 +57,8 @@ export const pods: readonly Lesson[] = [
     },
     docs: 'tasks/inject-data-application/define-command-argument-container',
     task: {
-      en: 'The Deployment `clock` should print the date every minute, but its container fails to start. Fix it.',
-      ko: '`clock` 디플로이먼트는 매분 시각을 출력해야 하는데 컨테이너가 시작조차 되지 않습니다. 고치세요.',
+      en: 'The Deployment `clock` should print the date every minute, but its container fails to start. Fix it, and wait until it has printed the date twice.',
+      ko: '`clock` 디플로이먼트는 매분 시각을 출력해야 하는데 컨테이너가 시작조차 되지 않습니다. 고친 뒤 시각이 두 번 출력될 때까지 기다리세요.',
     },
     setup: `
 apiVersion: apps/v1
@@ -74,6 +75,7 @@ spec:
           image: busybox
           command: [shh, -c, "while true; do date; sleep 60; done"]
 `,
+    queries: ['kubectl logs deployment/clock --timestamps --tail=20'],
     hints: [
       {
         en: "A container that never started has no logs. `kubectl describe pods` shows the container runtime's error.",
@@ -85,13 +87,7 @@ spec:
         ko: '`kubectl edit deployment clock`을 실행하고 `command`의 첫 요소를 고치세요.',
       },
     ],
-    check: (state) =>
-      everyPod(
-        state,
-        'clock',
-        (pod) =>
-          /\bdate\b/.test(containerCommandLine(pod)) && /\b(?:while|until|for|watch)\b/.test(containerCommandLine(pod)),
-      ),
+    check: (state) => isReady(state, 'clock') && printsDateEveryMinute(state.outputs[0] ?? ''),
     summary: {
       en: 'If the executable in `command` is not in the image, the container fails before it can log anything.',
       ko: '`command`의 실행 파일이 이미지에 없으면 컨테이너는 로그를 남기기 전에 실패합니다.',

@@ -11,6 +11,9 @@ const completedJobs = (state: LessonState) =>
     status?.conditions?.some((condition) => condition.type === 'Complete' && condition.status === 'True'),
   );
 
+const importScript =
+  'until wget -q -T 2 -O /dev/null http://queue; do echo waiting for http://queue; sleep 2; done; echo imported';
+
 export const rollouts: readonly Lesson[] = [
   {
     id: 'undo',
@@ -68,7 +71,7 @@ spec:
           command:
             - sh
             - -c
-            - until wget -q -T 2 -O /dev/null http://queue; do echo waiting for http://queue; sleep 2; done; echo imported
+            - ${importScript}
 `,
     hints: [
       {
@@ -83,7 +86,9 @@ spec:
     ],
     check: (state) =>
       completedJobs(state).some(
-        ({ metadata, spec }) => metadata.name === 'import' && JSON.stringify(spec).includes('until wget'),
+        ({ metadata, spec }) =>
+          metadata.name === 'import' &&
+          spec?.template.spec?.containers[0]?.command?.join(' ') === `sh -c ${importScript}`,
       ),
     summary: {
       en: 'A Job completes when its container exits with code 0. Without `activeDeadlineSeconds`, it can run forever.',
