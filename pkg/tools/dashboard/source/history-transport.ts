@@ -24,6 +24,21 @@ const status = (code: number, reason: string, message: string): Result => ({
   body: { kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message, metadata: {} },
 });
 
+/** Why the history cannot answer a request. */
+export interface Refusal {
+  readonly reason: 'Forbidden' | 'ServiceUnavailable';
+  readonly message: string;
+}
+
+export type RefusalCheck = (request: {
+  readonly resource: string;
+  readonly isNamespaced: boolean;
+  /** Undefined for all namespaces. */
+  readonly namespace: string | undefined;
+}) => Refusal | undefined;
+
+const refusalCodes = { Forbidden: 403, ServiceUnavailable: 503 } as const;
+
 /** Returns the aggregated discovery document for the core group or for all other groups. */
 function discovery(core: boolean): Result {
   const rows = recordedKinds.map(({ row }) => row).filter(({ group }) => (group === '') === core);
@@ -71,11 +86,13 @@ export class HistoryTransport implements Transport {
   readonly #current: ClusterState;
   readonly #nowMs: number;
   readonly #revision: number;
+  readonly #checkRefusal: RefusalCheck | undefined;
 
-  constructor(cluster: ClusterState, nowMs: number, revision: number) {
+  constructor(cluster: ClusterState, nowMs: number, revision: number, checkRefusal?: RefusalCheck) {
     this.#current = cluster;
     this.#nowMs = nowMs;
     this.#revision = revision;
+    this.#checkRefusal = checkRefusal;
   }
 
   send({ method, path, headers: requestHeaders }: TransportRequest): Promise<TransportResponse> {
@@ -94,8 +111,14 @@ export class HistoryTransport implements Transport {
     if (pathname === '/api' || pathname === '/apis') return discovery(pathname === '/api');
     const target = parsePath(pathname);
     if (target === undefined) return status(404, 'NotFound', `the dashboard keeps no history of ${pathname}`);
-    const found = this.#objectsOf(target, searchParams);
     const { row } = target.kind;
+    const refusal = this.#checkRefusal?.({
+      resource: resourceName(row),
+      isNamespaced: row.namespaced === true,
+      namespace: target.namespace,
+    });
+    if (refusal !== undefined) return status(refusalCodes[refusal.reason], refusal.reason, refusal.message);
+    const found = this.#objectsOf(target, searchParams);
     if (target.name !== undefined && found.length === 0) {
       return status(404, 'NotFound', `${resourceName(row)} "${target.name}" not found`);
     }

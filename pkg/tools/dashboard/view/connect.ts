@@ -17,8 +17,7 @@ export function connect(
   let identity: Identity | undefined;
   const defaultNamespace = readIdentity(transport).then((result) => {
     identity = result;
-    const namespace = store.state.scope || result.namespace;
-    store.update(namespace === undefined ? {} : { namespace });
+    store.redraw();
     return result.namespace ?? 'default';
   });
   let hasEtcd = true;

@@ -32,7 +32,7 @@ export function NamespaceSelect({ store }: { readonly store: Store }) {
   }, [listed, workloads, store.scope, home]);
   const select = (scope: string): void => {
     setTyping(scope === other);
-    if (scope !== other) store.update({ scope, namespace: scope || (home ?? 'default') });
+    if (scope !== other) store.update({ scope });
   };
   const label = store.t(labels.namespace);
   if (isTyping)

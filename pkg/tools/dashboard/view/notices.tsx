@@ -64,16 +64,23 @@ export function healthText(store: Store): Text {
   return headlineOf({ workloads }, problems);
 }
 
-/** Warns that the cursor is before the oldest known revision, for example after following an old link. */
-export function CompactedNotice({ store }: { readonly store: Store }) {
+/** Reports whether the cursor is before the oldest known revision, for example after following an old link. */
+export function isBeforeHistory(store: Store): boolean {
   const { isNow, isLoading, count } = store.snapshot();
-  if (isNow || isLoading || count > 0 || !store.source.connection().isCompacted) return null;
+  return !isNow && !isLoading && count === 0 && store.source.connection().isCompacted;
+}
+
+export const beforeHistoryText: Text = {
+  en: 'The history does not reach back to this time.',
+  ko: '이 시점의 이력은 없습니다.',
+};
+
+export function CompactedNotice({ store }: { readonly store: Store }) {
+  if (!isBeforeHistory(store)) return null;
+  const oldest = { en: 'This is the oldest known state.', ko: '알려진 가장 오래된 상태를 표시합니다.' };
   return (
     <p class="notice" role="status">
-      {store.t({
-        en: 'The history does not reach back to this time. This is the oldest known state.',
-        ko: '이 시점의 이력은 없습니다. 알려진 가장 오래된 상태를 표시합니다.',
-      })}
+      {store.t(beforeHistoryText)} {store.t(oldest)}
     </p>
   );
 }

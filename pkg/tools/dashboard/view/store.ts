@@ -46,8 +46,6 @@ export interface ViewState {
   readonly logs: ObjectId | undefined;
   /** The ID of the open lesson, or empty for the list of lessons. */
   readonly lesson: string | undefined;
-  /** The terminal's default namespace. */
-  readonly namespace: string;
   readonly language: Language;
   readonly terminal: boolean;
   /** A command to type into the terminal. It does not run until the user presses Enter. */
@@ -122,7 +120,6 @@ const initialState: ViewState = {
   trace: undefined,
   logs: undefined,
   lesson: undefined,
-  namespace: 'default',
   language: 'en',
   terminal: false,
   typed: undefined,
@@ -164,6 +161,11 @@ export class Store {
   /** The namespace that the views show, or empty for all. */
   get scope(): string {
     return this.source.connection().namespace ?? this.state.scope;
+  }
+
+  /** The terminal's default namespace. */
+  get namespace(): string {
+    return this.scope || (this.source.identity?.()?.namespace ?? 'default');
   }
 
   /** The views that have something to show for this cluster. */

@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { withNode } from '../../lessons/lesson.ts';
 import { lessonsOn } from '../../lessons/lessons.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
@@ -33,40 +33,46 @@ function NodeScript({
 function Hints({ store, attempt }: AttemptProps) {
   const { lesson, hints, started } = attempt;
   const onCommand = lesson.onNode ? undefined : (typed: string): void => store.update({ terminal: true, typed });
+  return (
+    <ol class="hints" aria-live="polite">
+      {lesson.hints.slice(0, hints).map((hint) => (
+        <li key={hint.en}>{lessonText(withNode(store.t(hint), started?.node ?? '…'), onCommand)}</li>
+      ))}
+    </ol>
+  );
+}
+
+function HintButton({ store, attempt }: AttemptProps) {
+  const { lesson, hints } = attempt;
+  if (hints >= lesson.hints.length) return null;
   const more = (): void => {
     attempt.hints += 1;
     store.redraw();
   };
   return (
-    <>
-      <ol class="hints" aria-live="polite">
-        {lesson.hints.slice(0, hints).map((hint) => (
-          <li key={hint.en}>{lessonText(withNode(store.t(hint), started?.node ?? '…'), onCommand)}</li>
-        ))}
-      </ol>
-      {hints < lesson.hints.length && !attempt.isSolved && (
-        <button class="plain" onClick={more}>
-          {store.t(hints === 0 ? lessonLabels.hint : lessonLabels.nextHint)}
-        </button>
-      )}
-    </>
+    <button class="plain" onClick={more}>
+      {store.t(hints === 0 ? lessonLabels.hint : lessonLabels.nextHint)}
+    </button>
   );
 }
 
-/** Shows the lesson's summary and a button for the next lesson. */
 function Solved({ store, attempt }: AttemptProps) {
-  const lessons = lessonsOn(store.snapshot().model);
-  const next = lessons[lessons.indexOf(attempt.lesson) + 1];
   return (
     <div class="won">
       <b>{store.t(lessonLabels.solved)}</b>
       <p>{lessonText(store.t(attempt.lesson.summary))}</p>
-      {next && (
-        <button class="primary" onClick={() => store.update({ lesson: next.id })}>
-          {store.t(lessonLabels.next)} {store.t(next.title)}
-        </button>
-      )}
     </div>
+  );
+}
+
+function NextLessonButton({ store, attempt }: AttemptProps) {
+  const lessons = lessonsOn(store.snapshot().model);
+  const next = lessons[lessons.indexOf(attempt.lesson) + 1];
+  if (next === undefined) return null;
+  return (
+    <button class="primary" onClick={() => store.update({ lesson: next.id })}>
+      {store.t(lessonLabels.next)} {store.t(next.title)}
+    </button>
   );
 }
 
@@ -113,6 +119,11 @@ function LessonActions({ store, attempt }: AttemptProps) {
     );
   return (
     <div class="try">
+      {attempt.isSolved ? (
+        <NextLessonButton store={store} attempt={attempt} />
+      ) : (
+        <HintButton store={store} attempt={attempt} />
+      )}
       <button class="plain" onClick={start}>
         {store.t(lessonLabels.restart)}
       </button>
@@ -131,19 +142,32 @@ export function LessonTask({ store, attempt }: AttemptProps) {
   // While the lesson is open, the terminal and the views use its namespace.
   useEffect(() => {
     if (namespace === '') return undefined;
-    const previous = { namespace: store.state.namespace, scope: store.state.scope };
-    store.update({ namespace, scope: namespace });
     // After a reload, the URL has already restored the lesson's scope.
-    return () => store.update(previous.scope === namespace ? { ...previous, scope: '' } : previous);
+    const previousScope = store.state.scope === namespace ? '' : store.state.scope;
+    store.update({ scope: namespace });
+    return () => {
+      // The user or the Back button may have selected another namespace.
+      if (store.state.scope === namespace) store.update({ scope: previousScope });
+    };
   }, [namespace]);
   useEffect(() => attempt.check());
   const heading = useRef<HTMLHeadingElement>(null);
   // Keep the focus in the lesson when the focused button is removed.
   useEffect(() => {
-    if (document.activeElement === document.body) heading.current?.focus();
+    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true });
   }, [attempt.state.kind, attempt.hints]);
+  const section = useRef<HTMLElement>(null);
+  const actions = useRef<HTMLDivElement>(null);
+  // In a short sidebar, scroll to the newest text, and keep it clear of the buttons.
+  useLayoutEffect(() => {
+    if (namespace === '') return;
+    const texts = section.current?.querySelectorAll<HTMLElement>('.task, .hints li, .won') ?? [];
+    const newest = [...texts].at(-1);
+    newest?.style.setProperty('scroll-margin-bottom', `${actions.current?.offsetHeight ?? 0}px`);
+    newest?.scrollIntoView({ block: 'nearest' });
+  }, [namespace, attempt.hints, isSolved]);
   return (
-    <section class="lesson">
+    <section class="lesson" ref={section}>
       <div class="no">
         <button class="plain" onClick={() => store.update({ lesson: '' })}>
           {store.t(lessonLabels.all)}
@@ -172,8 +196,10 @@ export function LessonTask({ store, attempt }: AttemptProps) {
       {started && !isSolved && store.source.tools === undefined && (
         <small>{lessonText(store.t(lessonLabels.ownTerminal).replace('{namespace}', namespace))}</small>
       )}
-      {problem && <p role="alert">{lessonText(store.t(problem))}</p>}
-      <LessonActions store={store} attempt={attempt} />
+      <div class="lesson-actions" ref={actions}>
+        {problem && <p role="alert">{lessonText(store.t(problem))}</p>}
+        <LessonActions store={store} attempt={attempt} />
+      </div>
     </section>
   );
 }

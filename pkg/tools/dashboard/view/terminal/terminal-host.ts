@@ -1,10 +1,12 @@
 import { type Clock, SystemClock } from '../../../../base/clock.ts';
-import type { ClusterConnection, HomeStorage, TerminalHost } from '../../../playground/terminal/host.ts';
+import type { ClusterConnection, TerminalHost } from '../../../playground/terminal/host.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import { formatTime } from '../format-time.ts';
 import { gapText } from '../notices.tsx';
 import type { Store } from '../store.ts';
 import { openEditor } from './editor-dialog.ts';
+import { historyRefusal } from './history-refusal.ts';
+import { homeStorage } from './home-storage.ts';
 import { openMessageSocket } from './message-socket.ts';
 
 const systemClock = new SystemClock();
@@ -16,19 +18,6 @@ const clockAt = (nowMs: () => number): Clock => ({
 });
 
 export const isPlayground = (): boolean => document.documentElement.dataset['worker'] !== undefined;
-
-/** The playground keeps its files. For a real cluster they may hold credentials, so they last only as long as the tab. */
-function homeStorage(): HomeStorage {
-  const key = `coxswain-terminal-home ${new URL('.', document.baseURI).pathname}`;
-  try {
-    const storage = isPlayground() ? localStorage : sessionStorage;
-    return { load: () => storage.getItem(key) ?? undefined, save: (text) => storage.setItem(key, text) };
-  } catch {
-    // The browser blocks storage for this site.
-    let stored: string | undefined;
-    return { load: () => stored, save: (text) => void (stored = text) };
-  }
-}
 
 const readOnlyText = (time: number): Text => ({
   en: `The cluster is shown as of ${formatTime(time)} and is read-only.`,
@@ -46,9 +35,10 @@ async function connect(store: Store): Promise<ClusterConnection> {
   const { transport, now } = store.source;
   if (isNow && transport !== undefined)
     return { transport, clock: clockAt(now), openSocket: (...request) => openMessageSocket(transport, ...request) };
+  const checkRefusal = historyRefusal(store);
   const { HistoryTransport } = await import('../../source/history-transport.ts');
   return {
-    transport: new HistoryTransport(model.cluster, time, revision),
+    transport: new HistoryTransport(model.cluster, time, revision, checkRefusal),
     clock: clockAt(() => time),
     readOnly: [gap && gapText(gap), readOnlyText(time), transport && backToNow]
       .flatMap((text) => (text ? store.t(text) : []))
@@ -58,7 +48,7 @@ async function connect(store: Store): Promise<ClusterConnection> {
 
 export const createTerminalHost = (store: Store): TerminalHost => ({
   clock: clockAt(() => store.source.now()),
-  storage: homeStorage(),
+  storage: homeStorage(isPlayground()),
   connect: () => connect(store),
   edit: (title, text, signal) => openEditor(store, title, text, signal),
   onPortsChange: () => store.redraw(),

@@ -97,7 +97,8 @@ export function TerminalPanel({ store }: { readonly store: Store }) {
   const screens = useRef<HTMLDivElement>(null);
   const [height, setHeight] = useHeight(isPlayground() ? 40 : 30);
   const [restoredHeight, setRestoredHeight] = useState(40);
-  const { terminal: isOpen, typed, namespace, time } = store.state;
+  const { terminal: isOpen, typed, time } = store.state;
+  const { namespace } = store;
   useEffect(() => {
     tabs.workstation.selectNamespace(namespace);
     for (const { session } of tabs.all) session.redraw();
