@@ -176,6 +176,8 @@ export class LiveCluster {
 
   async #watch({ collection, revision: listed }: Listing, signal: AbortSignal): Promise<void> {
     let revision = listed;
+    // After a restart, only the next watch learns that changes were missed since the end of the previous one.
+    let observedUntil = this.now();
     const onEvent = ({ type, object }: WatchEvent<ApiObject>): void => {
       this.#lastEventAt = Date.now();
       revision = Math.max(revision, Number(object.metadata.resourceVersion));
@@ -184,16 +186,25 @@ export class LiveCluster {
     while (!signal.aborted) {
       const [since, began] = [revision, Date.now()];
       const path = pathOf(collection, { watch: '1', allowWatchBookmarks: 'true', resourceVersion: String(since) });
-      const error = await watchBySocket(this.#transport, path, onEvent, this.#watches.signal).catch((err) => err);
+      let openedAt = Infinity;
+      const onOpen = (): void => {
+        openedAt = Date.now();
+      };
+      const watch = watchBySocket(this.#transport, path, onEvent, this.#watches.signal, onOpen);
+      const error = await watch.catch((err) => err);
       if (signal.aborted) return;
-      const endedAt = this.now();
+      const wasEstablished = revision !== since || Date.now() - openedAt >= rejectedWatchMs;
+      if (wasEstablished) observedUntil = this.now();
       const isGone = hasCode(error, 'gone');
       // For example, the user may list but not watch. Fall back to polling instead of reconnecting in a tight loop.
       const isRejected = !isGone && revision === since && Date.now() - began < rejectedWatchMs;
       if (isRejected) await sleep(retryMs);
       await this.#withRetries(signal, () => this.#probe());
-      if (isGone || isRejected)
-        revision = (await this.#withRetries(signal, () => this.#relist(collection, endedAt, signal))) ?? revision;
+      if (isGone || isRejected) {
+        const relist = (): Promise<number | undefined> => this.#relist(collection, observedUntil, signal);
+        revision = (await this.#withRetries(signal, relist)) ?? revision;
+        observedUntil = this.now();
+      }
     }
   }
 
