@@ -70,7 +70,8 @@ export async function startBrowserCluster(options: BrowserClusterOptions = {}): 
     nodes,
     containers: 'simulated',
     clock,
-    ...(from !== undefined && { from: fromSavedState(from) }),
+    // With `after`, the revisions that restore the objects are compacted, so they do not look like creations.
+    ...(from !== undefined && { from: fromSavedState(from), after: 1 }),
   });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
   const state = (): BrowserState => toSavedState(plane.snapshot(), clock.nowMs());
