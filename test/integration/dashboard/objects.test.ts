@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
+import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
@@ -11,6 +10,7 @@ import { browserErrorsOf, nextFrame, openBrowser } from './browser.ts';
 import { FakeServer } from './fake-server.ts';
 import { largeCluster } from './large-cluster.ts';
 import { accessibilityViolations, horizontalOverflow, windowSizes } from './layout-checks.ts';
+import { saveAndOpenRecording } from './save-recording.ts';
 import { serveDashboard, type Served } from './serve.ts';
 import { SwitchableBackend } from './switchable-backend.ts';
 
@@ -109,18 +109,6 @@ const link = (page: Page, name: string) => page.locator('#view').getByRole('butt
 const openTab = (page: Page, name: string): Promise<void> => page.locator('.tabs').getByText(name).click();
 const drawerText = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator('.drawer-body').getByText(text).first().waitFor();
-
-/** Returns the recording's text. */
-async function saveAndOpenRecording(page: Page): Promise<string> {
-  // Chromium logs a warning for each watch that is closed while it connects.
-  await page.getByText('Loading history').waitFor({ state: 'detached' });
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Save a recording' }).click();
-  const file = await (await download).path();
-  await page.locator('input[type=file]').setInputFiles(file);
-  await page.locator('.recorded').waitFor();
-  return gunzipSync(readFileSync(file)).toString();
-}
 
 test("a saved recording hides a Secret's value that a program has copied", async () => {
   await kubectl('annotate namespace shop last-login=tried:hunter2');

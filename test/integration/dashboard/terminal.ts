@@ -19,3 +19,17 @@ export async function runCommand(page: Page, command: string, pattern: RegExp): 
   await enterLine(page, command);
   await waitForOutput(page, pattern);
 }
+
+/** Runs a command in the visible shell, waits until it has exited, and returns its output. */
+export async function commandOutput(page: Page, command: string): Promise<string> {
+  await runCommand(page, `${command}; echo "exit status $?"`, /exit status \d+/);
+  const output = await page.locator('#term .screen:not([hidden]) [role=log] pre').last().textContent();
+  return (output ?? '').replace(/exit status \d+\n$/, '');
+}
+
+/** Waits until the prompt of the visible shell is `prompt`. */
+export async function waitForPrompt(page: Page, prompt: string): Promise<void> {
+  const lines = page.locator('#term .screen:not([hidden]) .xterm-rows > div');
+  const exactPrompt = new RegExp(`^${prompt.split(' ').map(RegExp.escape).join('\\s')}\\s*$`);
+  await lines.filter({ hasText: /\S/ }).last().filter({ hasText: exactPrompt }).waitFor();
+}
