@@ -29,9 +29,9 @@ async function finish(call: Promise<void>) {
   await call;
 }
 
-async function clearWeb(restartCount = 0) {
+async function clearWeb(restartCount = 0, losingSandbox: readonly string[] = []) {
   await finish(rollback().holdStarts());
-  await finish(rollback().clearPods([uid]));
+  await finish(rollback().clearPods([uid], losingSandbox));
   const containerStatuses = [statusBeforeStart({ ...webStatus(), restartCount })];
   rig.server.change(pods, 'default/web', (pod) => ({
     ...pod,
@@ -107,6 +107,29 @@ test('a pod that a failed checkpoint has shut down keeps its status, and starts 
   expect(readdirSync(ownFiles(String(containerOfOnce())))).toEqual(['seed']);
 });
 
+test('a pod that gets a new sandbox keeps its emptyDir', async () => {
+  const trace = path.join(rig.directory, 'pods', uid, 'volumes/kubernetes.io~empty-dir/cache/trace');
+  writeFileSync(trace, '');
+  await clearWeb(0, [uid]);
+  await finish(rollback().end());
+  await rig.until('it is ready', () => rig.isReady('web'));
+  expect(rig.runtime.sandboxConfigs).toHaveLength(2);
+  expect(existsSync(trace)).toBe(true);
+});
+
+test('a pod has its files if its checkpoint dies between two trials', async () => {
+  writeFileSync(path.join(ownFiles(String(webStatus().containerID)), 'seed'), '');
+  await finish(rollback().holdStarts());
+  await finish(rollback().shutDownPods([uid], bootPlan().directory));
+  await clearWeb();
+  await finish(rollback().releaseStarts(bootPlan([uid])));
+  await rig.until('it is ready', () => rig.isReady('web'));
+  await clearWeb();
+  await finish(rollback().end());
+  await rig.until('it is ready again', () => rig.isReady('web'));
+  expect(readdirSync(ownFiles(String(webStatus().containerID)))).toEqual(['seed']);
+});
+
 test('a pod whose files cannot be saved keeps running', async () => {
   rig.runtime.upperDirectory = undefined;
   await finish(rollback().holdStarts());
@@ -120,7 +143,7 @@ test('the pods of a rollback start without a pull, and pull at their next restar
   const latestUid = String(rig.pod('latest')?.metadata.uid);
   rig.runtime.takeCalls();
   await finish(rollback().holdStarts());
-  await finish(rollback().clearPods([latestUid]));
+  await finish(rollback().clearPods([latestUid], []));
   await finish(rollback().releaseStarts(bootPlan([latestUid])));
   await rig.until('it runs again', () => rig.runtime.running.length === 2);
   expect(rig.runtime.takeCalls()).not.toHaveProperty('pullImage');

@@ -82,8 +82,10 @@ export interface PlanSummary {
   readonly hasChanges: boolean;
   /** The UIDs of the pods that must end, including those that will be created again. */
   readonly podsToKill: readonly string[];
-  /** The UIDs of the pods that will start again in their sandboxes, and that no earlier plan has named. */
+  /** The UIDs of the pods that will start again without being deleted, and that no earlier plan has named. */
   readonly podsToClear: readonly string[];
+  /** Those that get new sandboxes. */
+  readonly losingSandbox: readonly string[];
 }
 
 export interface StartSummary {

@@ -90,7 +90,14 @@ function recordingNode(): NodeCalls {
       note('hold');
       return true;
     },
-    clearPods: async (uids) => note('clear', uids),
+    async clearPods(uids, losingSandbox) {
+      note('kill', uids);
+      note('clear', uids);
+      note(
+        'remove sandbox',
+        uids.filter((uid) => losingSandbox.includes(uid)),
+      );
+    },
     releaseStarts: async (_, { awaitedPods }) => note(['release', ...awaitedPods].join(' ')),
     end: async () => note('end'),
     copyVolumes: async (_, { volumes: [first] }) => note(`copy ${first?.path} on ${first?.nodes}`),
@@ -607,7 +614,9 @@ describe('a checkpoint that restarts pods', () => {
     await restartingCheckpoint();
     unchangedSandboxes = [];
     await runRollback();
-    expect(writes()).toContain('delete pods/shop/web');
+    expect(calls).toContain('remove sandbox web');
+    expect(writes()).not.toContain('delete pods/shop/web');
+    expect((await get<Pod>('pods/shop/web')).status?.podIPs).toBeUndefined();
   });
 
   test.each<JsonObject>([
@@ -618,7 +627,17 @@ describe('a checkpoint that restarts pods', () => {
     setWeb({ spec: { ...podSpec, initContainers: [{ securityContext }] } });
     await restartingCheckpoint();
     await runRollback();
-    expect(writes()).toContain('delete pods/shop/web');
+    expect(calls).toContain('remove sandbox web');
+    expect(writes()).not.toContain('delete pods/shop/web');
+  });
+
+  test('removes a published endpoint whose pod gets a new sandbox', async () => {
+    set('services/specs', 'shop/web', { spec: { publishNotReadyAddresses: true } });
+    setSlice('10.0.0.1');
+    await restartingCheckpoint();
+    unchangedSandboxes = [];
+    await runRollback();
+    expect((await get<EndpointSlice>('endpointslices/shop/web')).endpoints).toHaveLength(0);
   });
 
   test.each([false, true])('keeps an endpoint only if publishNotReadyAddresses is true (%s)', async (isPublished) => {

@@ -23,14 +23,13 @@ async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clo
   const { objects } = agents;
   const volumeUse = await objects.listVolumes();
   const inspections = await onAllNodes(agents, (node) => node.inspect(checkpoint, volumeUse));
-  const { hasChanges, podsToKill, podsToClear } = await objects.plan(inspections);
-  const endingPods = [...podsToKill, ...podsToClear];
+  const { hasChanges, podsToKill, podsToClear, losingSandbox } = await objects.plan(inspections);
   // The kubelet would run preStop hooks and wait for grace periods, so the processes end before it learns anything.
-  await onAllNodes(agents, (node) => node.killPods(endingPods));
-  await onAllNodes(agents, (node) => node.clearPods(podsToClear));
+  await onAllNodes(agents, (node) => node.killPods(podsToKill));
+  await onAllNodes(agents, (node) => node.clearPods(podsToClear, losingSandbox));
   await objects.applyPlan();
   const hasChangedVolumes = inspections.some(({ changedVolumes }) => changedVolumes.length > 0);
-  if (!hasChanges && !hasChangedVolumes && endingPods.length === 0) return false;
+  if (!hasChanges && !hasChangedVolumes && podsToKill.length + podsToClear.length === 0) return false;
 
   const restored = onAllNodes(agents, async (node, name) => {
     await node.waitForRemoval(podsToKill);

@@ -105,6 +105,12 @@ export class PodBoots {
     this.#pollSoon();
   }
 
+  /** Call this when a pod has been emptied between two trials. It needs its files again if no other trial follows. */
+  rewind(uid: string): void {
+    const boot = this.#boots.get(uid);
+    if (boot !== undefined) this.#boots.set(uid, new PodBoot(this.#deps, uid, boot.archives, []));
+  }
+
   /** Only the first call after a checkpoint or a rollback counts. */
   end(stage: Exclude<Stage, 'attended'>): void {
     if (this.#stage !== 'attended') return;

@@ -50,10 +50,11 @@ export interface KubeletCalls {
    */
   holdStarts(): Promise<void>;
   /**
-   * Removes the containers, logs and volumes of these pods, but not their sandboxes or their emptyDir volumes on disk.
-   * They start again at the end of the hold, from the status that their objects have then.
+   * Removes the containers, logs and volumes of these pods, but not their emptyDir volumes on disk. Only those in
+   * `losingSandbox` lose their sandboxes. They start again at the end of the hold, from the status that their objects
+   * have then.
    */
-  clearPods(uids: readonly string[]): Promise<void>;
+  clearPods(uids: readonly string[], losingSandbox: readonly string[]): Promise<void>;
   /**
    * Like `clearPods`, but first runs the preStop hooks, waits for each container that handles its stop signal, and saves
    * the containers' own files and the memory volumes in `directory`. If no rollback follows, the pods start with those.

@@ -45,9 +45,13 @@ export class KubeletRollback implements KubeletCalls {
     await this.#deps.claimDirectories.settled();
   }
 
-  async clearPods(uids: readonly string[]): Promise<void> {
-    for (const uid of uids) this.#deps.workers.clear(uid);
-    for (const uid of uids) await this.#waitUntilCleared(uid, clearMsMax);
+  async clearPods(uids: readonly string[], losingSandbox: readonly string[]): Promise<void> {
+    const { workers, boots } = this.#deps;
+    for (const uid of uids) workers.clear(uid, losingSandbox.includes(uid) ? 'new sandbox requested' : 'requested');
+    for (const uid of uids) {
+      await this.#waitUntilCleared(uid, clearMsMax);
+      boots.rewind(uid);
+    }
   }
 
   async shutDownPods(uids: readonly string[], directory: string): Promise<void> {
@@ -55,7 +59,7 @@ export class KubeletRollback implements KubeletCalls {
     for (const { uid, pod } of uids.flatMap((each) => records.get(each) ?? [])) {
       await boots.prepareSave(pod, await cache.refresh(uid), directory);
     }
-    for (const uid of uids) workers.clear(uid, { shutsDown: true });
+    for (const uid of uids) workers.clear(uid, 'shutdown requested');
     for (const uid of uids) {
       const graceSeconds = graceSecondsOf({ pod: records.get(uid)?.pod }, undefined);
       await this.#waitUntilCleared(uid, graceSeconds * 1000 + clearMsMax);

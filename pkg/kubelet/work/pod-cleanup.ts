@@ -113,7 +113,7 @@ export class PodCleanup {
     return true;
   }
 
-  /** Removes what a reboot would, and the logs. It keeps a working sandbox, the CPUs and the devices. */
+  /** Removes what a reboot would, and the logs. A sandbox that stays keeps the CPUs and the devices. */
   async clear(record: WorkRecord): Promise<void> {
     const { uid, pod } = record;
     const { cache, runtime, prober, volumes } = this.#deps;
@@ -121,7 +121,8 @@ export class PodCleanup {
     record.status = undefined;
     record.shown = undefined;
     const state = await cache.refresh(uid);
-    const sandboxes = state.sandboxes.filter((sandbox) => sandbox.state !== 'SANDBOX_READY');
+    const removesAll = record.restart === 'new sandbox requested';
+    const sandboxes = state.sandboxes.filter((sandbox) => removesAll || sandbox.state !== 'SANDBOX_READY');
     await runtime.remove({ ...state, sandboxes }, podLogDirectory(pod));
     await volumes.clear(uid);
     // Without a sandbox, the pod is admitted again.

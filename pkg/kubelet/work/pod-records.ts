@@ -7,6 +7,8 @@ import { ContainerHistory } from '../pod/container-history.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';
 
+export type RestartRequest = 'requested' | 'new sandbox requested' | 'shutdown requested';
+
 /** The kubelet's state for a pod from one of its sources, or for one that it is still removing. */
 export interface WorkRecord extends PodProgress {
   pod: Pod;
@@ -25,8 +27,8 @@ export interface WorkRecord extends PodProgress {
   status: PodStatus | undefined;
   /** The runtime's state in that status. */
   shown?: PodRuntimeState | undefined;
-  /** Set if a rollback restarts the pod in its sandbox. A new record replaces this one at the end of the hold. */
-  restart?: 'shutdown requested' | 'requested' | 'cleared';
+  /** Set if a rollback restarts the pod in place. A new record replaces this one at the end of the hold. */
+  restart?: RestartRequest | 'cleared';
   /** When a checkpoint or a rollback last removed the containers. They start again whatever their restart policy. */
   clearedAtMs?: number;
   /** Aborted when the pod must terminate, so that its sync stops waiting for image pulls and hooks. */

@@ -26,7 +26,7 @@ import { traceSync } from './trace-sync.ts';
 import { isEdited, needsSync } from './pod-changes.ts';
 import { PodCleanup, type PodCleanupDeps } from './pod-cleanup.ts';
 import type { TriggerReceiver } from './pod-triggers.ts';
-import { hasEnded, type PodRecords, type WorkRecord } from './pod-records.ts';
+import { hasEnded, type PodRecords, type RestartRequest, type WorkRecord } from './pod-records.ts';
 import { PodReporter, type PodReporterDeps } from './pod-reporter.ts';
 import { type PodFit, NodeCapacity, type NodeCapacityDeps } from './node-capacity.ts';
 import type { ContainerKiller } from '../runtime/container-killer.ts';
@@ -213,10 +213,10 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     for (const uid of held) this.#queue.add(uid);
   }
   /** Empties the pod's sandbox. When there is no hold, the pod then starts as if it had just arrived. */
-  clear(uid: string, { shutsDown = false } = {}): void {
+  clear(uid: string, request: RestartRequest): void {
     const record = this.#records.get(uid);
     if (record === undefined) return;
-    record.restart = shutsDown ? 'shutdown requested' : 'requested';
+    record.restart = request;
     record.ending.abort(endingError);
     this.#deps.statuses.abandon(uid);
     this.#queue.add(uid);

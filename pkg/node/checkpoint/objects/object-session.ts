@@ -140,12 +140,13 @@ export class ObjectSession implements ObjectCalls {
     const live = await store.read();
     const previous = this.#lastPlan;
     this.#lastPlan = planRollback({ saved, live, inspections, store, restartPods, previous }, clock.nowMs());
-    const { changes, podsToKill, restarting } = this.#lastPlan;
+    const { changes, podsToKill, restarting, losingSandbox } = this.#lastPlan;
     for (const change of changes) this.#noteChange(change, live);
     return {
       hasChanges: changes.some(({ entry }) => !entry.key.startsWith(collections.events)),
       podsToKill,
       podsToClear: [...restarting.keys()].filter((uid) => previous?.restarting.has(uid) !== true),
+      losingSandbox,
     };
   }
 

@@ -38,8 +38,10 @@ export interface PlanInput {
 export interface PodPlan {
   /** The pods that keep running or have no processes, as they are now. */
   readonly survivors: PodsByUid;
-  /** The pods that start again in their sandboxes, as they are until then. */
+  /** The pods that start again without being deleted, as they are until then. */
   readonly restarting: PodsByUid;
+  /** The UIDs of those of them that get new sandboxes. */
+  readonly losingSandbox: readonly string[];
   /** The other pods of the checkpoint, as they will be created. Those that have a node come first. */
   readonly returning: PodsByUid;
   readonly podsToKill: readonly string[];
@@ -81,10 +83,16 @@ function sandboxSettings({ spec }: Pod): object {
   return { node: spec.nodeName, pod: spec.resources, containers: containers.map(({ resources }) => resources) };
 }
 
-function canKeepSandbox(saved: Pod, live: Persisted<Pod>, { inspections }: PlanInput): boolean {
-  if (!inspections.some(({ unchangedSandboxes }) => unchangedSandboxes.includes(live.metadata.uid))) return false;
+function canKeepSandbox(live: Persisted<Pod>, { inspections }: PlanInput): boolean {
+  const isUnchanged = inspections.some(({ unchangedSandboxes }) => unchangedSandboxes.includes(live.metadata.uid));
+  return isUnchanged && !configuresItsNetwork(live);
+}
+
+/** A deleted pod loses its emptyDir volumes, and would not get them back if its checkpoint were then interrupted. */
+function canStay(saved: Pod, live: Persisted<Pod>, input: PlanInput): boolean {
   if (![saved, live].every((pod) => isPodScheduled(pod) && isPodActive(pod))) return false;
-  return sameTyped(sandboxSettings(saved), sandboxSettings(live)) && !configuresItsNetwork(live);
+  if (!sameTyped(sandboxSettings(saved), sandboxSettings(live))) return false;
+  return canKeepSandbox(live, input) || isRestarted(saved, input.saved, input.restartPods);
 }
 
 /** Returns a pod that has been scheduled, but whose containers have yet to start. */
@@ -107,7 +115,8 @@ function beforeStart(pod: Persisted<Pod>): Persisted<Pod> {
   };
 }
 
-function beforeRestart(saved: Persisted<Pod>, live: Pod): Persisted<Pod> {
+function beforeRestart(saved: Persisted<Pod>, live: Persisted<Pod>, input: PlanInput): Persisted<Pod> {
+  if (!canKeepSandbox(live, input)) return beforeStart(saved);
   const { hostIP, hostIPs, podIP, podIPs } = live.status ?? {};
   return { ...saved, status: { ...beforeStart(saved).status, hostIP, hostIPs, podIP, podIPs } };
 }
@@ -147,22 +156,25 @@ function classifyPods(input: PlanInput, sparesPlugins: boolean): PodPlan {
     const live = livePods.get(uid);
     if (live !== undefined && survives(saved, live)) {
       survivors.set(uid, live);
-    } else if (live !== undefined && canKeepSandbox(saved, live, input)) {
-      restarting.set(uid, beforeRestart(saved, live));
+    } else if (live !== undefined && canStay(saved, live, input)) {
+      restarting.set(uid, beforeRestart(saved, live, input));
     } else {
       returning.set(uid, beforeStart(saved));
     }
   }
   const present = new Set([...livePods.keys(), ...input.inspections.flatMap(({ presentPods }) => presentPods)]);
   const podsToKill = [...present].filter((uid) => !survivors.has(uid) && !restarting.has(uid));
-  return { survivors, restarting, returning, podsToKill };
+  const losing = [...livePods.values()].filter(
+    (pod) => restarting.has(pod.metadata.uid) && !canKeepSandbox(pod, input),
+  );
+  return { survivors, restarting, losingSandbox: uidsOf(losing), returning, podsToKill };
 }
 
 export function planPods(input: PlanInput): PodPlan {
   if (input.previous === undefined) {
-    // The kubelet needs its plugins to remove pods.
+    // The kubelet needs its plugins to remove pods and sandboxes.
     const plan = classifyPods(input, true);
-    if (plan.podsToKill.length > 0) return plan;
+    if (plan.podsToKill.length > 0 || plan.losingSandbox.length > 0) return plan;
   }
   return classifyPods(input, false);
 }

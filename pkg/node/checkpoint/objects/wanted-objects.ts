@@ -81,8 +81,10 @@ export class WantedObjects {
   #podsBehind(serviceId: string): PodPlan {
     const service = typedObject<Service>(this.#saved.get(collections.services + serviceId));
     if (service?.spec.publishNotReadyAddresses !== true) return this.#pods;
-    const { survivors, restarting } = this.#pods;
-    return { ...this.#pods, survivors: new Map([...survivors, ...restarting]), restarting: new Map() };
+    const { survivors, restarting, losingSandbox } = this.#pods;
+    const withAddress = [...restarting].filter(([uid]) => !losingSandbox.includes(uid));
+    const withoutAddress = [...restarting].filter(([uid]) => losingSandbox.includes(uid));
+    return { ...this.#pods, survivors: new Map([...survivors, ...withAddress]), restarting: new Map(withoutAddress) };
   }
 
   /** kube-controller-manager creates such a ServiceAccount when it first needs it, and then keeps its token. */

@@ -105,9 +105,11 @@ export class NodeSession implements NodeCalls {
     this.#unchangedSandboxes = findUnchangedSandboxes(() => this.#readySandboxes()).catch(() => []);
   }
 
-  async clearPods(uids: readonly string[]): Promise<void> {
+  /** One call kills and clears, because a pod that was only killed would restart without its saved files. */
+  async clearPods(uids: readonly string[], losingSandbox: readonly string[]): Promise<void> {
     if (uids.length === 0) return;
-    await this.#hold?.kubelet.clearPods(uids);
+    await this.killPods(uids);
+    await this.#hold?.kubelet.clearPods(uids, losingSandbox);
     const sandboxes = await this.#readySandboxes();
     await clearSharedMemory(sandboxes.filter(({ podUid }) => uids.includes(podUid)).map(({ id }) => id));
   }
@@ -217,7 +219,7 @@ export class NodeSession implements NodeCalls {
   }
 
   async #reusableSandboxes({ hasEmptyDirs }: CheckpointSummary): Promise<readonly string[]> {
-    // A pod that loses its sandbox loses its emptyDir volumes too.
+    // An earlier format has no record of the sandboxes.
     return hasEmptyDirs ? this.#unchangedSandboxes : (await this.#readySandboxes()).map(({ podUid }) => podUid);
   }
 
