@@ -127,7 +127,11 @@ test('a driver that cannot restore a snapshot is not chosen for one', async () =
 
 test('a start uses the stored settings, persists successful changes, and keeps the current context', async () => {
   const { clusters, state } = rig({ COXSWAIN_OFFLINE: '1' });
-  const settings = { ...docker, featureGates: { A: true }, mirrors: [{ registry: 'docker.io', url: 'http://m' }] };
+  const settings = {
+    ...docker,
+    featureGates: { MutatingAdmissionPolicy: true },
+    mirrors: [{ registry: 'docker.io', url: 'http://m' }],
+  };
   await createUnchecked(clusters, 'a', settings);
   await createUnchecked(clusters, 'b', docker);
   await clusters.start('a', { workers: 1 });

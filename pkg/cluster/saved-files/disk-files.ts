@@ -11,8 +11,9 @@ import { memberStream } from './archive.ts';
 import type { ClusterFile, Compression } from './cluster-file.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 
+type SavedDisks = Omit<ClusterFile, 'format'>;
+
 const stateBytesMax = 4 * 2 ** 30;
-const quickStateFile = /^nodes\/m-k8s\/var-lib\/coxswain\/state\.tar$/;
 
 export function decompress(compression: Compression, input: Readable): AsyncIterable<Buffer> {
   const stream = compression === 'gzip' ? createGunzip() : createZstdDecompress();
@@ -52,7 +53,7 @@ async function writeParts(target: string, parts: readonly FilePart[], realBytes:
  * `wanted` must not match "..". Throws a SavedFileError if the files are larger than `bytesMax` in total.
  */
 export async function extractDiskFiles(
-  { file, manifest, parts }: Omit<ClusterFile, 'format'>,
+  { file, manifest, parts }: SavedDisks,
   wanted: RegExp,
   directory: string,
   bytesMax = stateBytesMax,
@@ -91,9 +92,9 @@ export async function extractDiskFiles(
   }
 }
 
-/** Copies the state file of a quick cluster to a place below `directory`, and returns its path. */
-export async function extractQuickState(saved: Omit<ClusterFile, 'format'>, directory: string): Promise<string> {
-  const [name] = await extractDiskFiles(saved, quickStateFile, directory, stateBytesMax, 1);
-  if (name === undefined) throw damaged(saved.file, 'it has no state.tar');
+/** Copies one file to the same path below `directory`, and returns that path. */
+export async function extractDiskFile(saved: SavedDisks, name: string, directory: string): Promise<string> {
+  const names = await extractDiskFiles(saved, new RegExp(`^${RegExp.escape(name)}$`), directory, stateBytesMax, 1);
+  if (names.length === 0) throw damaged(saved.file, `it has no ${path.basename(name)}`);
   return path.join(directory, name);
 }

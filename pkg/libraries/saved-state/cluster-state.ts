@@ -18,13 +18,14 @@ import { NodeFileSystem } from '../../etcd/wal/node-file-system.ts';
 import { readSegments } from '../../etcd/wal/wal-reader.ts';
 import { replay, type WalContent } from '../../etcd/wal/wal-replay.ts';
 import type { ClusterFile } from '../../cluster/saved-files/cluster-file.ts';
-import { extractDiskFiles, extractQuickState } from '../../cluster/saved-files/disk-files.ts';
+import { extractDiskFile, extractDiskFiles } from '../../cluster/saved-files/disk-files.ts';
 import { readNodeFile, readPart } from '../../cluster/saved-files/node-file.ts';
 import { damaged } from '../../cluster/saved-files/saved-file-error.ts';
 import { stateOfStore } from './etcd-state.ts';
 import { unpackObjects } from './packed-objects.ts';
 import type { SavedState } from './saved-state.ts';
 
+const quickStateFile = 'nodes/m-k8s/var-lib/coxswain/state.tar';
 const etcdFiles = /^nodes\/m\d*-k8s\/var-lib\/etcd\/([\w-]+\/)?member\/(wal\/[\w-]+\.wal|snap\/[\w-]+\.db)$/;
 
 interface MemberLog extends WalContent {
@@ -83,7 +84,7 @@ export async function readClusterState(saved: ClusterFile, nowMs: number, featur
   const directory = await mkdtemp(path.join(tmpdir(), 'coxswain-state-'));
   try {
     if (saved.manifest.quick === undefined) return await readEtcdMembers(saved, directory, features);
-    const state = await readNodeFile(await extractQuickState(saved, directory));
+    const state = await readNodeFile(await extractDiskFile(saved, quickStateFile, directory));
     return unpackObjects(await readPart(state, 'objects.json.gz'), nowMs, false, features);
   } finally {
     await rm(directory, { recursive: true, force: true });

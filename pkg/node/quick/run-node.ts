@@ -228,6 +228,9 @@ export async function runFirstNode(
     snapshot: () => controlPlane.snapshot(),
     currentRevision: () => controlPlane.currentRevision(),
     images,
+    bootMs,
+    flags: options.savedFlags,
+    ranges,
   };
   const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
   // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
@@ -270,8 +273,7 @@ export async function runFirstNode(
     if (!isStored && isContainer) await states.discardFormer();
     // Persist new keys and a new version now, so that they survive a power failure.
     if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
-    const saveParts = { ...parts, bootMs, flags: options.savedFlags, ranges };
-    markReady({ parts: nodeParts(images, states, saveParts), notReady, workDirectory: imagesDirectory });
+    markReady({ parts: nodeParts(images, states, parts), notReady, workDirectory: imagesDirectory });
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all([...running, runServices([ingressInstaller(client, deps)], signal)]);
   } finally {

@@ -10,14 +10,14 @@ import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { quickStateFile } from '../../cluster/model/config/quick-node.ts';
-import { pathOnNode } from '../../cluster/model/state/node-disk.ts';
+import { pathOnDisk, pathOnNode } from '../../cluster/model/state/node-disk.ts';
 import type { ClusterManifest } from '../../cluster/saved-files/cluster-file.ts';
 import {
   openSavedCluster,
   requireOneQuickNode,
   type SavedCluster,
 } from '../../cluster/saved-files/container/saved-cluster.ts';
-import { decompress, extractQuickState } from '../../cluster/saved-files/disk-files.ts';
+import { decompress, extractDiskFile } from '../../cluster/saved-files/disk-files.ts';
 import { imageAliases } from '../../cluster/saved-files/image-aliases.ts';
 import { requireArchitecture } from '../../cluster/saved-files/manifest.ts';
 import { type NodeFile, readPart, type SavedKeys } from '../../cluster/saved-files/node-file.ts';
@@ -103,7 +103,7 @@ const diskDepth = 2;
 async function extractStateFile({ folder, manifest }: ExtractedCluster): Promise<string> {
   const file = path.join(folder, 'disks');
   const parts = new Map([['disks', { name: 'disks', offset: 0, bytes: (await stat(file)).size }]]);
-  return extractQuickState({ file, manifest, parts }, folder);
+  return extractDiskFile({ file, manifest, parts }, pathOnDisk('nodes/m-k8s', quickStateFile), folder);
 }
 
 /** Reads the objects of a saved cluster. `restoreVolumesAndImages` restores the rest. */
