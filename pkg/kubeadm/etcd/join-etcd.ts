@@ -20,13 +20,14 @@ import {
 
 const clientUrls = 'kubeadm.kubernetes.io/etcd.advertise-client-urls';
 
+/** Reads one file after the other, so that an error always names the first that is missing. */
 export async function etcdCredentials(files: NodeFiles, certificatesDir: string): Promise<EtcdCredentials> {
-  const [ca, cert, key] = await Promise.all(
-    ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'].map((name) =>
-      files.read(`${certificatesDir}/etcd/${name}`),
-    ),
-  );
-  return { ca: ca as string, cert: cert as string, key: key as string };
+  const read = (name: string): Promise<string> => files.read(`${certificatesDir}/etcd/${name}`);
+  return {
+    ca: await read('ca.crt'),
+    cert: await read('healthcheck-client.crt'),
+    key: await read('healthcheck-client.key'),
+  };
 }
 
 /** Returns the client URLs of all etcd members, read from their mirror pods. */
