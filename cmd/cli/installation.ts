@@ -4,7 +4,7 @@ import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
-import { type HostCheck } from '../../pkg/cluster/host/host-check.ts';
+import { fixCommand, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
@@ -34,7 +34,8 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
   const drivers = await Promise.all(
     names.map(async (name) => ({ name, checks: await checkDriverAndLimits(name, clustersDirectory(process.env)) })),
   );
-  const chosen = bestDriver(drivers)?.name;
+  const best = bestDriver(drivers);
+  const chosen = best?.name;
   if (chosen === undefined) process.exitCode = 1;
   if (format === 'json') {
     const withTextFixes = (key: string, value: unknown): unknown =>
@@ -43,6 +44,8 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
   }
   for (const { name, checks } of drivers)
     session.print(`Driver ${driverTitle(name)}\n${checks.map(checkLines).join('')}`);
+  const command = fixCommand(best?.checks ?? []);
+  if (command !== undefined) session.print(`This command fixes what a command can:\n  ${command}\n`);
   const create = coxswain('create', ...(requested === undefined ? [] : [`--driver=${requested}`]));
   session.print(
     chosen === undefined

@@ -13,23 +13,23 @@ import { kubeconfigOf } from '../../pkg/cluster/model/state/layout.ts';
 import type { CreatedCluster, CreateRequest } from '../../pkg/cluster/create.ts';
 import type { ClusterLocation } from '../../pkg/cluster/directories.ts';
 import { contextNames } from '../../pkg/cluster/contexts/cluster-context.ts';
+import { subordinateIdsCheck, tunCheck } from '../../pkg/cluster/host/namespace-checks.ts';
 import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { WorkloadsNotReadyError } from '../../pkg/cluster/readiness/wait-for-pods.ts';
 import { tunnelWarning, updateTunnel } from '../../pkg/cluster/network/tunnel/tunnel.ts';
 
 type StartedCluster = RunningCluster & Partial<Pick<CreatedCluster, 'choice'>>;
 
-/** Whether the checks of the host have already said what the nodes lack. */
-function hasWarnedOfNodes({ choice }: StartedCluster): boolean {
-  const warnings = choice?.checks.filter(({ status }) => status === 'warning') ?? [];
-  return warnings.some(({ name }) => name === 'cgroups' || name === 'subordinate IDs');
+/** Whether one of these checks of the host has already said what the cluster lacks. */
+function hasWarned({ choice }: StartedCluster, ...names: readonly string[]): boolean {
+  return choice?.checks.some(({ name, status }) => status === 'warning' && names.includes(name)) === true;
 }
 
 /** Prints the limitations and the registry address of a cluster that has started. */
 function reportNotices(session: Session, cluster: StartedCluster): void {
   const { nodes, spec, notice } = cluster;
-  if (!hasWarnedOfNodes(cluster)) session.write(notices(nodes));
-  if (notice !== undefined) session.warn(notice);
+  if (!hasWarned(cluster, 'cgroups', subordinateIdsCheck)) session.write(notices(nodes));
+  if (notice !== undefined && !hasWarned(cluster, tunCheck)) session.warn(notice);
   const owners = mountOwnersNotice(spec);
   if (owners !== undefined) session.print(owners);
   const hasOwnSources = (spec.mirrors ?? []).length > 0 || spec.registryPort !== undefined;

@@ -15,7 +15,7 @@ import { withContextUpdate, type Clusters } from './clusters.ts';
 import { addContext } from './contexts/cluster-context.ts';
 import { checkUpdatable, kubeconfigTargets } from './contexts/user-kubeconfig.ts';
 import { clusterTitle, readableRecord, selectorOf, type ClusterLocation } from './directories.ts';
-import { chooseDriver, driverTitle, hostWarnings, type DriverCheck, type DriverChoice } from './drivers/drivers.ts';
+import { chooseDriver, driverTitle, hostWarning, type DriverCheck, type DriverChoice } from './drivers/drivers.ts';
 import { protectHomeDirectories } from './home-directories.ts';
 import { requireFreePorts } from './host-ports.ts';
 import { readManifest } from './saved/open-cluster.ts';
@@ -105,8 +105,9 @@ async function chooseAndReportDriver(creation: Creation): Promise<DriverChoice |
   print(`Creating ${clusterTitle(location)}`);
   for (const reason of choice.skipped) print(advice`Skipping driver ${reason}`);
   print(`Using driver ${driverTitle(choice.driver)}`);
-  for (const warning of [...ignoredSettings({ ...spec, driver: choice.driver }), ...hostWarnings(choice)])
-    warn(warning);
+  for (const warning of [...ignoredSettings({ ...spec, driver: choice.driver }), hostWarning(choice)]) {
+    if (warning !== undefined) warn(warning);
+  }
   return choice;
 }
 

@@ -1,7 +1,7 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
 import { advice, type Advice, coxswain, joinAdvice } from '../../base/advice.ts';
 import { dockerChecks, engineLogoutCheck } from './docker/host-checks.ts';
-import { isUsable, type HostCheck } from '../host/host-check.ts';
+import { fixCommand, isUsable, type HostCheck } from '../host/host-check.ts';
 import { logoutCheck } from '../host/lingering.ts';
 import { podLimitChecks } from '../host/pod-limits.ts';
 import { userCacheWarning } from '../host/user-cache.ts';
@@ -78,10 +78,20 @@ export function driverTitle(driver: DriverName): string {
   return `${driver} (${nodeKind}${isSelfContained && process.getuid?.() !== 0 ? ', rootless' : ''})`;
 }
 
-/** Returns a warning for each feature that the chosen driver lacks on this host. */
-export function hostWarnings({ checks }: DriverChoice): readonly Advice[] {
+/** Returns one warning for all features that the chosen driver lacks on this host. */
+export function hostWarning({ checks }: DriverChoice): Advice | undefined {
   const warnings = checks.filter(({ status }) => status === 'warning');
-  return warnings.map(({ name, detail }) => advice`${name}: ${detail} (${coxswain('doctor')} explains the fix)`);
+  if (warnings.length === 0) return undefined;
+  const command = fixCommand(warnings);
+  const needsMore = warnings.some(({ rootCommand }) => rootCommand === undefined);
+  const fixes = [
+    ...(command === undefined ? [] : [`Run this, and then stop and start the cluster:\n    ${command}`]),
+    ...(needsMore
+      ? [advice`${coxswain('doctor')} explains the ${command === undefined ? 'fix' : 'other fixes'}.`]
+      : []),
+  ];
+  const lines = warnings.map(({ detail }) => `- ${detail}`);
+  return joinAdvice(['the cluster has these limits on this host:', ...lines, ...fixes], '\n  ');
 }
 
 /** Aligns the further lines of an error with its first one, which follows "failed: ". */

@@ -11,6 +11,7 @@ const needed = ['cpu', 'memory', 'pids'];
 export interface CgroupProblem {
   readonly message: string;
   readonly fix?: string;
+  readonly rootCommand?: string | undefined;
 }
 
 /** Returns the needed controllers that a cgroup v2 lacks. */
@@ -58,6 +59,11 @@ export function hasUserManager(root = cgroupRoot, proc = '/proc', runtime = runt
   return isManaged && findExecutable('systemd-run') !== undefined;
 }
 
+/** Whether lingering would start this user's service manager, and so give the user cgroups. */
+export function lacksOnlyUserManager(): boolean {
+  return isUnified(cgroupRoot) && existsSync('/run/systemd/system') && !hasUserManager();
+}
+
 /** Returns why systemd cannot delegate a cgroup with the memory controller to this user, or undefined if it can. */
 export function delegationProblem(root = cgroupRoot, proc = '/proc', runtime = runtimeDirectory()): string | undefined {
   if (!isUnified(root)) return 'the host does not use cgroup v2';
@@ -87,7 +93,8 @@ export function delegatedScope(): readonly string[] {
   return [
     ...['/usr/bin/env', `XDG_RUNTIME_DIR=${runtimeDirectory()}`, program, '--user', '--scope', '--quiet', '--collect'],
     ...(systemdVersion >= 254 ? ['--expand-environment=no'] : []),
-    ...['--description=Coxswain', '--property=Delegate=yes', '--'],
+    // systemd's default for a scope is 15 % of the host's threads, which a full cluster can exceed.
+    ...['--description=Coxswain', '--property=Delegate=yes', '--property=TasksMax=infinity', '--'],
   ];
 }
 

@@ -1,9 +1,9 @@
 import { formatAdvice } from '../../base/advice.ts';
-import { isUsable, type HostCheck } from './host-check.ts';
+import { fixCommand, isUsable, type HostCheck } from './host-check.ts';
 import { namespaceHostChecks, type HostFacts } from './namespace-checks.ts';
 import { canLowerOomScore } from '../drivers/namespaces/services.ts';
 import type { ProbeFailure } from './probe/probe-host.ts';
-import { parseIdRange } from './user-namespace.ts';
+import { freeIdRange, parseIdRange } from './user-namespace.ts';
 
 async function checks(
   changes: Partial<HostFacts>,
@@ -22,6 +22,8 @@ async function checks(
     hasOtherGroup: false,
     hasSubordinateIds: true,
     hasIdMapTools: true,
+    freeIdRange: '165536-231071',
+    hasProgram: (name) => name === 'apt-get',
     cgroupProblem: undefined,
     tunProblem: undefined,
     sysctl: (name) => (settings as typeof sysctls)[name],
@@ -63,8 +65,23 @@ test("AppArmor's restriction is no problem if the probe passes, as it does with 
 test('missing IDs, cgroups and /dev/net/tun are warnings', async () => {
   const found = await checks({ hasIdMapTools: false, cgroupProblem: { message: 'cgroup v1' }, tunProblem: 'denied' });
   expect(found.map(({ name }) => name)).toEqual(['subordinate IDs', 'cgroups', '/dev/net/tun']);
-  expect(found[0]?.fix).toMatch(/install uidmap(?!.*usermod)/);
+  expect(found[0]?.fix).toMatch(/install -y uidmap(?!.*usermod)/);
   expect(isUsable(found)).toBe(true);
+});
+
+test('one command fixes all that root can fix', async () => {
+  const cgroupProblem = { message: 'cgroup v1' };
+  const found = await checks({ hasIdMapTools: false, hasSubordinateIds: false, cgroupProblem, tunProblem: 'denied' });
+  expect(fixCommand(found)).toBe(
+    "sudo sh -c 'apt-get update && apt-get install -y uidmap; " +
+      "usermod --add-subuids 165536-231071 --add-subgids 165536-231071 dev; modprobe tun; chmod 666 /dev/net/tun'",
+  );
+  expect(fixCommand(await checks({ hasIdMapTools: false, hasProgram: () => false, cgroupProblem }))).toBeUndefined();
+});
+
+test('a free range lies above those of all users, in both files', () => {
+  expect(freeIdRange('')).toBe('100000-165535');
+  expect(freeIdRange('first:100000:65536\r\nlast:500000:10\nfirst:200000:65536')).toBe('500010-565545');
 });
 
 test("a user's range is found by name or ID, and must be large enough", () => {

@@ -2,13 +2,15 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { release, userInfo } from 'node:os';
 import { advice, setting } from '../../base/advice.ts';
 import { attempt } from '../../base/errors.ts';
+import { shellArgument } from '../../base/shell/quote.ts';
 import type { HostCheck } from './host-check.ts';
 import { ClusterError } from '../model/contracts/cluster-error.ts';
-import { controllerProblem, cpuDelegationProblem, type CgroupProblem } from './cgroup-support.ts';
+import { controllerProblem, cpuDelegationProblem, lacksOnlyUserManager, type CgroupProblem } from './cgroup-support.ts';
+import { findExecutable } from './find-executable.ts';
 import { packageDirectory } from './package-directory.ts';
 import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
 import { probeHost, probeResults, probeSteps, type ProbeResult } from './probe/probe-host.ts';
-import { hasIdMapTools, isInContainer, isRoot, subordinateRanges, userName } from './user-namespace.ts';
+import { freeIdRange, hasIdMapTools, isInContainer, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 import { readValue } from './proc.ts';
 
 /** The properties of the host that the checks use. */
@@ -19,6 +21,8 @@ export interface HostFacts extends FailureFacts {
   readonly user: string;
   readonly hasSubordinateIds: boolean;
   readonly hasIdMapTools: boolean;
+  readonly freeIdRange: string;
+  readonly hasProgram: (name: string) => boolean;
   /** Undefined when nodes can have cgroups. */
   readonly cgroupProblem: CgroupProblem | undefined;
   /** Undefined when /dev/net/tun can be opened. */
@@ -34,12 +38,14 @@ export function tunProblem(): string | undefined {
     return existsSync('/dev/net/tun') ? 'this user cannot open /dev/net/tun' : '/dev/net/tun does not exist';
   }
 }
-export const tunFix = 'as root, run "modprobe tun; chmod 666 /dev/net/tun"';
+const tunCommand = 'modprobe tun; chmod 666 /dev/net/tun';
+export const tunFix = `as root, run "${tunCommand}"`;
 
 function cgroupProblem(): CgroupProblem | undefined {
   if (isRoot()) return controllerProblem();
   const message = cpuDelegationProblem();
-  return message === undefined ? undefined : { message };
+  const rootCommand = lacksOnlyUserManager() ? `loginctl enable-linger ${shellArgument(userName())}` : undefined;
+  return message === undefined ? undefined : { message, rootCommand };
 }
 
 function hostFacts(): HostFacts {
@@ -57,6 +63,8 @@ function hostFacts(): HostFacts {
     hasOtherGroup: attempt(() => userInfo().gid !== process.getgid?.()) ?? false,
     hasSubordinateIds: subordinateRanges() !== undefined,
     hasIdMapTools: hasIdMapTools(),
+    freeIdRange: freeIdRange(`${readValue('/etc/subuid')}\n${readValue('/etc/subgid')}`),
+    hasProgram: (name) => findExecutable(name) !== undefined,
     cgroupProblem: isLinux ? cgroupProblem() : undefined,
     tunProblem: isLinux ? tunProblem() : undefined,
   };
@@ -86,12 +94,9 @@ function kernel({ platform, architecture, kernel: version }: HostFacts): HostChe
 }
 
 function missingRules(missing: NonNullable<ProbeResult['missing']>): HostCheck {
-  return {
-    name: 'packet rules',
-    status: 'warning',
-    detail: `the kernel lacks modules for ${missing.map(({ feature }) => feature).join(', ')}`,
-    fix: `as root, run "modprobe -a ${missing.map(({ module }) => module).join(' ')}"`,
-  };
+  const detail = `the kernel lacks modules for ${missing.map(({ feature }) => feature).join(', ')}`;
+  const rootCommand = `modprobe -a ${missing.map(({ module }) => module).join(' ')}`;
+  return { name: 'packet rules', status: 'warning', detail, fix: `as root, run "${rootCommand}"`, rootCommand };
 }
 
 function probeChecks({ directory, failure, missing = [] }: ProbeResult, facts: HostFacts): readonly HostCheck[] {
@@ -108,20 +113,27 @@ function probeChecks({ directory, failure, missing = [] }: ProbeResult, facts: H
 
 export const subordinateIdsCheck = 'subordinate IDs';
 
-function subordinateIds({ user, hasSubordinateIds, hasIdMapTools: hasTools }: HostFacts): HostCheck {
+const idToolInstallers = [
+  { program: 'apt-get', command: 'apt-get update && apt-get install -y uidmap' },
+  { program: 'dnf', command: 'dnf install -y shadow-utils' },
+  { program: 'pacman', command: 'pacman -S --noconfirm shadow' },
+];
+
+function subordinateIds(facts: HostFacts): HostCheck {
+  const { user, hasSubordinateIds, hasIdMapTools: hasTools, freeIdRange: range, hasProgram } = facts;
   const name = subordinateIdsCheck;
   if (hasSubordinateIds && hasTools) return { name, status: 'ok', detail: 'containers can run as different users' };
   const cause = hasSubordinateIds
     ? 'newuidmap and newgidmap are not installed'
     : `/etc/subuid and /etc/subgid do not give ${user} 65536 IDs`;
-  const steps = [
-    ...(hasTools ? [] : ['install uidmap (Debian, Ubuntu), shadow-utils (Fedora) or shadow (Arch)']),
-    ...(hasSubordinateIds
-      ? []
-      : [`add an unused range: "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 ${user}"`]),
-  ];
   const detail = `${cause}, so containers that need another user than root do not start`;
-  return { name, status: 'warning', detail, fix: `as root, ${steps.join(', and ')}` };
+  const install = idToolInstallers.find(({ program }) => hasProgram(program))?.command;
+  const addRange = `usermod --add-subuids ${range} --add-subgids ${range} ${shellArgument(user)}`;
+  const commands = [...(hasTools ? [] : [install]), ...(hasSubordinateIds ? [] : [addRange])];
+  const steps = commands.map((command) => (command === undefined ? 'install newuidmap' : `run "${command}"`));
+  const fix = `as root, ${steps.join(', and ')}. Then stop and start your clusters`;
+  const rootCommand = commands.includes(undefined) ? undefined : commands.join('; ');
+  return { name, status: 'warning', detail, fix, rootCommand };
 }
 
 function cgroups({ isRoot: root, cgroupProblem: problem, user }: HostFacts): HostCheck {
@@ -133,13 +145,17 @@ function cgroups({ isRoot: root, cgroupProblem: problem, user }: HostFacts): Hos
     status: 'warning',
     detail: `${problem.message}, so CPU limits are not enforced`,
     fix: `use cgroup v2 and systemd 252 or later, and log in as ${user} (not with su) or run "loginctl enable-linger ${user}" as root`,
+    rootCommand: problem.rootCommand,
   };
 }
 
+export const tunCheck = '/dev/net/tun';
+
 function tun({ tunProblem: problem }: HostFacts): HostCheck {
-  const name = '/dev/net/tun';
+  const name = tunCheck;
   if (problem === undefined) return { name, status: 'ok', detail: 'pods can have outbound access' };
-  return { name, status: 'warning', detail: `${problem}, so pods have no outbound access`, fix: tunFix };
+  const detail = `${problem}, so pods have no outbound access`;
+  return { name, status: 'warning', detail, fix: tunFix, rootCommand: tunCommand };
 }
 
 /** Checks whether this user can run nodes in namespaces of this host, and with which limitations. */

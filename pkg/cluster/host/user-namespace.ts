@@ -11,6 +11,8 @@ export interface IdRange {
 
 /** Images use IDs up to 65534, which is `nobody`. */
 const idsNeeded = 65_535;
+/** The default of SUB_UID_MIN in login.defs. */
+const firstSubordinateId = 100_000;
 
 export function isRoot(): boolean {
   return process.getuid?.() === 0;
@@ -29,6 +31,13 @@ export function parseIdRange(text: string, owners: readonly string[]): IdRange |
     .filter(([owner = '']) => owners.includes(owner))
     .map(([, start, count]) => ({ start: Number(start), count: Number(count) }))
     .find(({ start, count }) => Number.isInteger(start) && count >= idsNeeded);
+}
+
+/** Returns a range, as FIRST-LAST, that lies above all in this text of /etc/subuid and /etc/subgid. */
+export function freeIdRange(text: string): string {
+  const ends = [...text.matchAll(/:(\d+):(\d+)\s*$/gm)].map(([, start, count]) => Number(start) + Number(count));
+  const first = ends.reduce((highest, end) => Math.max(highest, end), firstSubordinateId);
+  return `${first}-${first + 65_535}`;
 }
 
 /** The ID stands in for the name of a user who is not in the password database. */

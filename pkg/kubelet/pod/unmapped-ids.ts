@@ -26,9 +26,9 @@ export function countMappedIds(uidMap: string): number {
 /** Returns why the node lacks IDs, and the fix. */
 export function missingIdsAdvice(mappedIds: number): string {
   if (mappedIds > 1) {
-    return `the node has only the IDs 0 to ${mappedIds - 1}. Use a lower ID, or enlarge your ranges in the host's /etc/subuid and /etc/subgid and create the cluster again`;
+    return `the node has only the IDs 0 to ${mappedIds - 1}. Use a lower ID, or enlarge your ranges in the host's /etc/subuid and /etc/subgid, and stop and start the cluster`;
   }
-  return 'the node has only the ID 0, because your user has no subordinate IDs. As root on the host, install uidmap and run "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 USER", and then create the cluster again';
+  return 'the node has only the ID 0, because your user has no subordinate IDs. On the host, "coxswain doctor" prints a "usermod --add-subuids" command with a free range. Then stop and start the cluster';
 }
 
 export const substituteRootAdvice = '. To run such containers as root instead, create it with --substitute-root';
