@@ -151,7 +151,7 @@ test('a saved state is restored with its objects, repeatedly', async () => {
     await cluster.restore(state);
     expect(await read()).toEqual({ k: '1' });
   }
-  await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('snapshot absent not found');
+  await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('the cluster has no checkpoint named "absent"');
 });
 
 test('a restore gives a pod a new container at the same address', async () => {
