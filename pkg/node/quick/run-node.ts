@@ -33,7 +33,6 @@ import { createMetricsServer, ensureCurrentAddOns, ingressInstaller } from './ad
 import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ReadyNode } from './control-server.ts';
 import { dnsCorefile, dnsObjects, extraHostEntries } from './dns.ts';
-import { mountPoints } from '../../cluster/host/mount-points.ts';
 import { imagesDirectory, LocalImages } from '../images/local-images.ts';
 import { nodeRegistry } from '../images/node-registry.ts';
 import { grantNodeNetwork, nodeKubeconfig, readExistingCa, splitKubeconfig } from './node-credentials.ts';
@@ -174,8 +173,7 @@ export async function runFirstNode(
   const target = { node: nodeName, address, podNetworkCidr: ranges.pods[0], features, clock, logger };
   const from = stateFile !== undefined && pathExists(stateFile) ? stateFile : options.from;
   const saved = from === undefined ? undefined : await openNode(from, target, options);
-  const mounts = mountPoints().map((mount) => mount.path);
-  const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images, mounts));
+  const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
     [address, nthAddress(ranges.services[0], 1), nodeName, internalWildcard, ...options.tlsSans],
@@ -228,9 +226,6 @@ export async function runFirstNode(
     snapshot: () => controlPlane.snapshot(),
     currentRevision: () => controlPlane.currentRevision(),
     images,
-    bootMs,
-    flags: options.savedFlags,
-    ranges,
   };
   const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
   // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
@@ -273,7 +268,8 @@ export async function runFirstNode(
     if (!isStored && isContainer) await states.discardFormer();
     // Persist new keys and a new version now, so that they survive a power failure.
     if (!isStored || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
-    markReady({ parts: nodeParts(images, states, parts), notReady, workDirectory: imagesDirectory });
+    const saveParts = { ...parts, bootMs, flags: options.savedFlags, ranges };
+    markReady({ parts: nodeParts(images, states, saveParts), notReady, workDirectory: imagesDirectory });
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all([...running, runServices([ingressInstaller(client, deps)], signal)]);
   } finally {

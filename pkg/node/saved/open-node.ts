@@ -9,6 +9,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { OptionError } from '../../base/option-error.ts';
+import { mountPoints } from '../../cluster/host/mount-points.ts';
 import { quickStateFile } from '../../cluster/model/config/quick-node.ts';
 import { pathOnDisk, pathOnNode } from '../../cluster/model/state/node-disk.ts';
 import type { ClusterManifest } from '../../cluster/saved-files/cluster-file.ts';
@@ -159,9 +160,9 @@ async function importImages({ file, extracted }: OpenedNode, images: LocalImages
 export async function restoreVolumesAndImages(
   opened: OpenedNode,
   images: LocalImages,
-  mountPoints: readonly string[],
 ): Promise<void> {
   const { extracted } = opened;
-  await Promise.all([extracted && unpackVolumes(opened, extracted, mountPoints), importImages(opened, images)]);
+  const mounts = mountPoints().map((mount) => mount.path);
+  await Promise.all([extracted && unpackVolumes(opened, extracted, mounts), importImages(opened, images)]);
   if (extracted !== undefined) await rm(extracted.folder, { recursive: true, force: true });
 }
