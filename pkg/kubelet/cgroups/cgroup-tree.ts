@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { parseMountinfo } from '../../base/mountinfo.ts';
 import { attempt, errorCode, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { type CgroupDetails, containerDirectory, readDetails } from './cgroup-details.ts';
@@ -62,15 +63,12 @@ export function parseCgroupMounts(mountinfo: string): readonly CgroupMount[] {
     'rdma',
   ]);
   const mounts = new Map<string, CgroupMount>();
-  for (const line of mountinfo.split('\n')) {
-    const [left = '', right = ''] = line.split(' - ');
-    const mountPath = left.split(' ')[4] ?? '';
-    const [type, , options = ''] = right.split(' ');
+  for (const { path: mountPath, type, fileSystemOptions } of parseMountinfo(mountinfo)) {
     if (type === 'cgroup2') mounts.set(mountPath, { path: mountPath, controllers: [], version: 2 });
     if (type === 'cgroup')
       mounts.set(mountPath, {
         path: mountPath,
-        controllers: options.split(',').filter((word) => known.has(word)),
+        controllers: fileSystemOptions.filter((word) => known.has(word)),
         version: 1,
       });
   }

@@ -1,7 +1,7 @@
 /** Reads what the processes of a running container are doing. Paths are as the container sees them, in Latin-1. */
 import { readFile, readlink } from 'node:fs/promises';
 import { entriesIn } from '../contracts/directory-entries.ts';
-import { readMountinfo } from '../volumes/mounts.ts';
+import { parseMountinfo } from '../../base/mountinfo.ts';
 
 /** A process can exit at any time, and the node may not be allowed to inspect it. */
 function readOrEmpty(file: string): Promise<string> {
@@ -43,6 +43,6 @@ export async function listOpenFiles(pids: readonly number[]): Promise<ReadonlySe
 }
 
 export async function listMountPoints(pid: number): Promise<ReadonlySet<string>> {
-  const mounts = readMountinfo(await readFile(`/proc/${pid}/mountinfo`, 'latin1'));
+  const mounts = parseMountinfo(await readFile(`/proc/${pid}/mountinfo`, 'latin1'));
   return new Set(mounts.map(({ path }) => path));
 }

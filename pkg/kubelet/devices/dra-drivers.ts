@@ -10,7 +10,7 @@ import type {
   NodePrepareResourcesResponse,
   NodeUnprepareResourcesResponse,
 } from '../../generated/grpc/kubelet.ts';
-import { isListening } from '../plugins/is-listening.ts';
+import { isListening } from '../../base/http/is-listening.ts';
 import { PluginChannel } from '../plugins/plugin-channel.ts';
 import type { PluginHandler, RegisteredPlugin as Plugin } from '../plugins/plugin-registry.ts';
 
@@ -129,7 +129,7 @@ export class DraDrivers implements PluginHandler {
   /** A driver that was killed is still registered. */
   async #poll(): Promise<void> {
     for (const [name, driver] of [...this.#drivers]) {
-      const isHere = await isListening(driver.endpoint);
+      const isHere = await isListening({ path: driver.endpoint });
       if (this.#drivers.get(name) !== driver) continue;
       if (isHere) this.#goneAtMs.delete(name);
       else if (!this.#goneAtMs.has(name)) {

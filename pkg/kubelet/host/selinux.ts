@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { parseMountinfo } from '../../base/mountinfo.ts';
 
 /** The SELinux policy of a node. */
 export interface SeLinuxHost {
@@ -23,13 +24,11 @@ export async function readSeLinuxHost(root = '/'): Promise<SeLinuxHost | undefin
   return {
     fileContext,
     hasLabels: async (directory) => {
-      const mounts = (await read('proc/self/mountinfo'))
-        .split('\n')
-        .map((line) => line.split(' '))
-        .filter(([, , , , point]) => point !== undefined && `${directory}/`.startsWith(path.join(point, '/')));
+      const all = parseMountinfo(await read('proc/self/mountinfo'));
+      const mounts = all.filter((mount) => `${directory}/`.startsWith(path.join(mount.path, '/')));
       // The innermost mount, and the last one if several share its mount point.
-      const mount = mounts.toSorted((a, b) => (a[4]?.length ?? 0) - (b[4]?.length ?? 0)).at(-1);
-      return mount?.at(-1)?.split(',').includes('seclabel') === true;
+      const mount = mounts.toSorted((a, b) => a.path.length - b.path.length).at(-1);
+      return mount?.fileSystemOptions.includes('seclabel') === true;
     },
   };
 }

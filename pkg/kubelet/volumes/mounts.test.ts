@@ -2,20 +2,8 @@ import { mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { linux, testWith } from '../../base/testing/host-features.ts';
-import { formatArguments, mountPointsBelow, readMountinfo, SystemMounter } from './mounts.ts';
-
-test('mountinfo is read with escapes, flags and propagation', () => {
-  const lines = [
-    '22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw',
-    '23 22 0:5 / /a\\040b ro,nosuid - tmpfs tmpfs rw,size=4k',
-    '24 22 0:6 / /c rw master:7 propagate_from:2 - tmpfs shared:x rw',
-  ];
-  expect(readMountinfo(`${lines.join('\n')}\n`)).toEqual([
-    { path: '/', options: ['rw', 'relatime'], isShared: true },
-    { path: '/a b', options: ['ro', 'nosuid'], isShared: false },
-    { path: '/c', options: ['rw'], isShared: false },
-  ]);
-});
+import { parseMountinfo } from '../../base/mountinfo.ts';
+import { formatArguments, mountPointsBelow, SystemMounter } from './mounts.ts';
 
 testWith(linux)('distinguishes a mount point from an ordinary directory', async () => {
   const mounter = new SystemMounter();
@@ -55,7 +43,7 @@ test('finds the mounts of a pod if the root directory is a symbolic link', async
     await symlink('disk', path.join(work, 'kubelet'));
     const table = ['u/nfs', 'u/nfs/deep', 'u2/nfs'].map((at) => `2 1 0:5 / ${work}/disk/pods/${at} rw - nfs s:/ rw`);
     const pod = path.join(work, 'kubelet/pods/u');
-    const found = await mountPointsBelow(pod, async () => Promise.resolve(readMountinfo(table.join('\n'))));
+    const found = await mountPointsBelow(pod, async () => Promise.resolve(parseMountinfo(table.join('\n'))));
     expect(found).toEqual([`${pod}/nfs/deep`, `${pod}/nfs`]);
   } finally {
     await rm(work, { recursive: true });

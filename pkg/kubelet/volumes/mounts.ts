@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { ifMissing } from '../../base/errors.ts';
+import { type MountPoint, parseMountinfo } from '../../base/mountinfo.ts';
 import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 import { CommandShell } from '../contracts/command-shell.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -57,36 +58,7 @@ export interface Mounter {
   unmount(target: string): Promise<void>;
 }
 
-/** Decodes the octal escapes of /proc/self/mountinfo: a space is \040. */
-function unescape(text: string): string {
-  if (!text.includes('\\')) return text;
-  return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
-}
-
-interface MountPoint {
-  readonly path: string;
-  /** Flags of the mount itself, such as `nosuid`. */
-  readonly options: readonly string[];
-  readonly isShared: boolean;
-}
-
-/** Reads /proc/self/mountinfo: id, parent, device, root, path, options, tags, `-`, and the file system. */
-export function readMountinfo(mountinfo: string): readonly MountPoint[] {
-  return mountinfo
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => {
-      const fields = line.split(' ');
-      const tags = fields.slice(6, fields.indexOf('-'));
-      return {
-        path: unescape(fields[4] ?? ''),
-        options: (fields[5] ?? '').split(','),
-        isShared: tags.some((tag) => tag.startsWith('shared:')),
-      };
-    });
-}
-
-function isInside(directory: string): (mount: MountPoint) => boolean {
+function isInside(directory: string): (mount: Pick<MountPoint, 'path'>) => boolean {
   const prefix = directory === '/' ? '/' : `${directory}/`;
   return ({ path }) => path === directory || path.startsWith(prefix);
 }
@@ -99,7 +71,7 @@ async function mounts(directory = '/'): Promise<readonly MountPoint[]> {
   // Each pod adds several mounts, so only the lines that can match are parsed. Other characters may be escaped.
   const [prefix = ''] = /^[\w/.~-]*/.exec(directory) ?? [];
   const lines = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
-  return readMountinfo(lines.filter((line) => line.includes(prefix)).join('\n'));
+  return parseMountinfo(lines.filter((line) => line.includes(prefix)).join('\n'));
 }
 
 /**
@@ -227,7 +199,7 @@ export class SystemMounter implements Mounter {
   async share(given: string): Promise<void> {
     const directory = await realpath(given);
     const nearest = (await mounts())
-      .filter(({ path }) => isInside(path)({ path: directory, options: [], isShared: false }))
+      .filter(({ path }) => isInside(path)({ path: directory }))
       .sort((a, b) => a.path.length - b.path.length)
       .at(-1);
     if (nearest?.isShared === true) return;

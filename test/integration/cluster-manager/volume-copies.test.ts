@@ -21,8 +21,11 @@ function setMounts(...names: string[]) {
     path: path.join(volume, name),
     device: '0:1',
     root: '/',
-    isReadOnly: false,
+    options: ['rw'],
+    isShared: false,
     isSlave: false,
+    type: 'tmpfs',
+    fileSystemOptions: [],
   }));
   jest.mocked(mountTable.mountPoints).mockReturnValue(mounts);
 }

@@ -1,9 +1,9 @@
-import { parseMountPoints } from '../../host/mount-points.ts';
+import { parseMountinfo } from '../../../base/mountinfo.ts';
 import { unneededMounts } from './release-mounts.ts';
 
 /** Each row is a device, a mount point and the optional fields of mountinfo. */
 const mountsOf = (...rows: readonly string[]) =>
-  parseMountPoints(rows.map((row) => row.replace(/^(\S+) (\S+)/, '1 1 $1 / $2 rw') + ' - ext4 disk rw\n').join(''));
+  parseMountinfo(rows.map((row) => row.replace(/^(\S+) (\S+)/, '1 1 $1 / $2 rw') + ' - ext4 disk rw\n').join(''));
 
 const system = ['0:9 /', '8:1 /.host', '8:1 /mnt', '8:2 /home', '8:2 /.host/home', '0:5 /dev', '0:6 /dev/shm'];
 const disk = ['8:17 /mnt/my\\040disk', '8:17 /.host/mnt/my\\040disk'];

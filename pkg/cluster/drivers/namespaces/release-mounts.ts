@@ -1,6 +1,7 @@
 import { existsSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { mountPoints, type MountPoint } from '../../host/mount-points.ts';
+import type { MountPoint } from '../../../base/mountinfo.ts';
+import { mountPoints } from '../../host/mount-points.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';

@@ -17,7 +17,7 @@ import { signalProcess } from '../../host/proc.ts';
 import { poll } from '../../host/poll.ts';
 import { keyHeader } from '../../images/registry/layout-registry.ts';
 import type { SandboxAddresses } from './boot.ts';
-import { isListening } from './is-listening.ts';
+import { isListening } from '../../../base/http/is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { firewallOf } from '../../network/uplink/uplink-firewall.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
@@ -188,7 +188,9 @@ export class SandboxNetwork {
     if (network === undefined) return [];
     const hasOutbound = !network.offline && this.notice === undefined;
     return [
-      ...((await isListening(this.#options.cluster().hostPort)) ? [] : ['the port forwarder']),
+      ...((await isListening({ host: '127.0.0.1', port: this.#options.cluster().hostPort }))
+        ? []
+        : ['the port forwarder']),
       ...(needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket })) ? ['the uplink process'] : []),
       ...(hasOutbound && uplinkPid(root) === undefined ? ['slirp4netns'] : []),
     ];
@@ -208,7 +210,7 @@ export class SandboxNetwork {
     } else if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) {
       this.#startUplink();
     }
-    if (await isListening(this.#options.cluster().hostPort)) return;
+    if (await isListening({ host: '127.0.0.1', port: this.#options.cluster().hostPort })) return;
     progress('restarting the port forwarder');
     await this.#withListeners((listeners) => Promise.resolve(this.#startForwarder(listeners)));
   }

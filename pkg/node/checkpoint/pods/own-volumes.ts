@@ -10,7 +10,8 @@ import { entriesIn } from '../../../kubelet/contracts/directory-entries.ts';
 import { savedAtFile } from '../../../kubelet/contracts/restored-node.ts';
 import { kubeletRoot } from '../../saved/volume-paths.ts';
 import { isAtOrBelow } from '../../../cluster/model/config/cluster-settings.ts';
-import { type MountPoint, mountPoints } from '../../../cluster/host/mount-points.ts';
+import type { MountPoint } from '../../../base/mountinfo.ts';
+import { mountPoints } from '../../../cluster/host/mount-points.ts';
 import { kindVolumes, plainDirectories } from '../../../cluster/model/state/node-disk.ts';
 import type { VolumeDirectory } from '../../../cluster/checkpoint/contracts.ts';
 import { hasInnerRoles, type PathRole, type PathRoles, readNodeRoles, roleOf, splitByRole } from './node-paths.ts';
@@ -85,7 +86,7 @@ export async function readDiskLayout(): Promise<DiskLayout> {
     roots: volumeRoots,
     roles: readNodeRoles(),
     foreignMounts: foreign.map((mount) => mount.path),
-    readOnlyMounts: foreign.filter(({ isReadOnly }) => isReadOnly).map((mount) => mount.path),
+    readOnlyMounts: foreign.filter(({ options }) => options.includes('ro')).map((mount) => mount.path),
     copiedAtMs: savedAt === undefined ? -Infinity : Date.parse(savedAt.trim()),
   };
 }
