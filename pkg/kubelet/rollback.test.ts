@@ -130,6 +130,20 @@ test('a pod has its files if its checkpoint dies between two trials', async () =
   expect(readdirSync(ownFiles(String(webStatus().containerID)))).toEqual(['seed']);
 });
 
+test('a checkpoint right after a rollback has the files of a container that had restarted earlier', async () => {
+  writeFileSync(path.join(ownFiles(String(webStatus().containerID)), 'seed'), '');
+  for (const directory of ['first', 'second'].map((name) => path.join(rig.directory, name))) {
+    await finish(rollback().holdStarts());
+    await finish(rollback().shutDownPods([uid], directory));
+    await clearWeb(1);
+    await finish(rollback().releaseStarts({ ...bootPlan([uid]), directory }));
+    await rig.until('it is ready', () => rig.isReady('web'));
+    await finish(rollback().finishBoots());
+    await finish(rollback().end());
+  }
+  expect(readdirSync(ownFiles(String(webStatus().containerID)))).toEqual(['seed']);
+});
+
 test('a pod whose files cannot be saved keeps running', async () => {
   rig.runtime.upperDirectory = undefined;
   await finish(rollback().holdStarts());

@@ -33,6 +33,8 @@ export class PodBoots {
   readonly #boots = new Map<string, PodBoot>();
   readonly #savers = new Map<string, () => Promise<void>>();
   readonly #errors = new Map<string, PodFilesError>();
+  /** The containers that have started with saved files since the last rollback began. */
+  readonly #restoredIds = new Set<string>();
   #startingPods: ReadonlySet<string> = new Set();
   #stage: Stage = 'finished';
   #awaitsAll = false;
@@ -57,7 +59,9 @@ export class PodBoots {
       return;
     }
     const stoppedAtMs = this.#deps.clock.nowMs();
-    const inventory = await this.#explain(pod, 'save', () => takeInventory(this.#deps, pod, state, stoppedAtMs));
+    const inventory = await this.#explain(pod, 'save', () =>
+      takeInventory(this.#deps, pod, state, stoppedAtMs, this.#restoredIds),
+    );
     this.#savers.set(uid, async () => {
       await savePod(inventory, directory);
       await this.#load(uid, parent, []);
@@ -100,7 +104,7 @@ export class PodBoots {
     this.#stage = 'attended';
     this.#awaitsAll = false;
     this.#startingPods = new Set(startingPods);
-    for (const map of [this.#boots, this.#savers, this.#errors]) map.clear();
+    for (const each of [this.#boots, this.#savers, this.#errors, this.#restoredIds]) each.clear();
     await Promise.all(startingPods.map((uid) => this.#load(uid, directory, lateFiles)));
     this.#pollSoon();
   }
@@ -154,6 +158,7 @@ export class PodBoots {
     const boot = this.#bootOf(podUid(pod), container.name);
     if (boot === undefined) return;
     if (this.#stage === 'abandoned' && boot.wasCreated(container.name)) boot.postponeFiles(container.name);
+    this.#restoredIds.add(container.id);
     await this.#explain(pod, 'restore', () => boot.beforeStart(pod, container));
   }
 

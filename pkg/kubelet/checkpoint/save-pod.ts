@@ -54,18 +54,19 @@ async function readPorts(deps: SavePodDeps, pod: Pod, [container]: readonly Runt
   return ports.filter((port) => port < firstEphemeralPort);
 }
 
-/** Changes nothing. Rejects if the pod's files cannot be saved. */
+/** Changes nothing. Rejects if the pod's files cannot be saved. `restoredIds` are the containers with saved files. */
 export async function takeInventory(
   deps: SavePodDeps,
   pod: Pod,
   state: PodRuntimeState,
   stoppedAtMs: number,
+  restoredIds: ReadonlySet<string>,
 ): Promise<PodInventory> {
   const sandbox = readySandbox(state);
   // An ephemeral container never starts again.
   const names = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map(({ name }) => name);
-  const mayBeCrashing = ({ restartCount, startedAtNs }: RuntimeContainer): boolean =>
-    restartCount > 0 && stoppedAtMs - startedAtNs / 1e6 < crashMsMax;
+  const mayBeCrashing = ({ id, restartCount, startedAtNs }: RuntimeContainer): boolean =>
+    restartCount > 0 && stoppedAtMs - startedAtNs / 1e6 < crashMsMax && !restoredIds.has(id);
   const containers = runningContainers(state).filter((each) => names.includes(each.name) && !mayBeCrashing(each));
   const memory = await findMemoryDirectories(deps, pod, sandbox?.id ?? 'none');
   const directories: LocatedDirectory[] = [...memory].map(([name, path]) => ({ name, path }));
