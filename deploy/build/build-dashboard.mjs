@@ -40,6 +40,8 @@ export async function buildDashboard() {
     platform: 'browser',
     target: ['chrome145', 'firefox144', 'safari26.2'],
     minify: true,
+    // Korean texts are smaller without escapes.
+    charset: 'utf8',
     legalComments: 'none',
     logLevel: 'warning',
     tsconfig: 'pkg/tools/dashboard/tsconfig.json',
