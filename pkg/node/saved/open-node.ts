@@ -135,14 +135,10 @@ export function volumeRules({ isContainer = false }: ClusterManifest, objects: M
   };
 }
 
-async function unpackVolumes(
-  opened: OpenedNode,
-  saved: ExtractedCluster,
-  mountPoints: readonly string[],
-): Promise<void> {
+async function unpackVolumes(opened: OpenedNode, saved: ExtractedCluster, mounts: readonly string[]): Promise<void> {
   const { manifest, folder } = saved;
   const disks = decompress(manifest.compression, createReadStream(path.join(folder, 'disks')));
-  await restoreVolumes(disks, mountPoints, volumeRules(manifest, opened.snapshot));
+  await restoreVolumes(disks, mounts, volumeRules(manifest, opened.snapshot));
   await mkdir(kubeletRoot, { recursive: true });
   await replaceFile(path.join(kubeletRoot, savedAtFile), `${manifest.savedAt}\n`);
 }
@@ -157,10 +153,7 @@ async function importImages({ file, extracted }: OpenedNode, images: LocalImages
 }
 
 /** Call this before any pod starts. It removes the temporary files of a saved cluster. */
-export async function restoreVolumesAndImages(
-  opened: OpenedNode,
-  images: LocalImages,
-): Promise<void> {
+export async function restoreVolumesAndImages(opened: OpenedNode, images: LocalImages): Promise<void> {
   const { extracted } = opened;
   const mounts = mountPoints().map((mount) => mount.path);
   await Promise.all([extracted && unpackVolumes(opened, extracted, mounts), importImages(opened, images)]);
