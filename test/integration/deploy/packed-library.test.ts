@@ -113,7 +113,7 @@ test('TypeScript finds the entry points with the resolution of "module": "common
       console.log(resolvedModule?.resolvedFileName.split('dist/types/')[1]);
     }`;
   expect(node('--input-type=commonjs', '-e', script).trim().split('\n')).toEqual([
-    'pkg/libraries/start-cluster.d.ts',
+    'pkg/libraries/start-cluster/library.d.ts',
     'pkg/libraries/embedded/library.d.ts',
     'pkg/libraries/testcontainers/library.d.ts',
   ]);
