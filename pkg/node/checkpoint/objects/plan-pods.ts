@@ -88,11 +88,9 @@ function canKeepSandbox(live: Persisted<Pod>, { inspections }: PlanInput): boole
   return isUnchanged && !configuresItsNetwork(live);
 }
 
-/** A deleted pod loses its emptyDir volumes, and would not get them back if its checkpoint were then interrupted. */
-function canStay(saved: Pod, live: Persisted<Pod>, input: PlanInput): boolean {
+function canRestartInPlace(saved: Pod, live: Pod): boolean {
   if (![saved, live].every((pod) => isPodScheduled(pod) && isPodActive(pod))) return false;
-  if (!sameTyped(sandboxSettings(saved), sandboxSettings(live))) return false;
-  return canKeepSandbox(live, input) || isRestarted(saved, input.saved, input.restartPods);
+  return sameTyped(sandboxSettings(saved), sandboxSettings(live));
 }
 
 /** Returns a pod that has been scheduled, but whose containers have yet to start. */
@@ -115,8 +113,7 @@ function beforeStart(pod: Persisted<Pod>): Persisted<Pod> {
   };
 }
 
-function beforeRestart(saved: Persisted<Pod>, live: Persisted<Pod>, input: PlanInput): Persisted<Pod> {
-  if (!canKeepSandbox(live, input)) return beforeStart(saved);
+function beforeRestart(saved: Persisted<Pod>, live: Pod): Persisted<Pod> {
   const { hostIP, hostIPs, podIP, podIPs } = live.status ?? {};
   return { ...saved, status: { ...beforeStart(saved).status, hostIP, hostIPs, podIP, podIPs } };
 }
@@ -142,6 +139,7 @@ function classifyPods(input: PlanInput, sparesPlugins: boolean): PodPlan {
   const withChangedVolume = findPodsWithChangedVolumes(input);
   const survivors = new Map<string, Persisted<Pod>>();
   const restarting = new Map<string, Persisted<Pod>>();
+  const losingSandbox: string[] = [];
   const returning = new Map<string, Persisted<Pod>>();
   const survives = (saved: Pod, live: Persisted<Pod>): boolean => {
     if (!isPodTerminal(saved) && withChangedVolume.has(live.metadata.uid)) return false;
@@ -156,18 +154,21 @@ function classifyPods(input: PlanInput, sparesPlugins: boolean): PodPlan {
     const live = livePods.get(uid);
     if (live !== undefined && survives(saved, live)) {
       survivors.set(uid, live);
-    } else if (live !== undefined && canStay(saved, live, input)) {
-      restarting.set(uid, beforeRestart(saved, live, input));
+    } else if (live === undefined || !canRestartInPlace(saved, live)) {
+      returning.set(uid, beforeStart(saved));
+    } else if (canKeepSandbox(live, input)) {
+      restarting.set(uid, beforeRestart(saved, live));
+    } else if (isRestarted(saved, input.saved, input.restartPods)) {
+      // A deleted pod loses its emptyDir volumes, and would not get them back if its checkpoint were then interrupted.
+      restarting.set(uid, beforeStart(saved));
+      losingSandbox.push(uid);
     } else {
       returning.set(uid, beforeStart(saved));
     }
   }
   const present = new Set([...livePods.keys(), ...input.inspections.flatMap(({ presentPods }) => presentPods)]);
   const podsToKill = [...present].filter((uid) => !survivors.has(uid) && !restarting.has(uid));
-  const losing = [...livePods.values()].filter(
-    (pod) => restarting.has(pod.metadata.uid) && !canKeepSandbox(pod, input),
-  );
-  return { survivors, restarting, losingSandbox: uidsOf(losing), returning, podsToKill };
+  return { survivors, restarting, losingSandbox, returning, podsToKill };
 }
 
 export function planPods(input: PlanInput): PodPlan {

@@ -219,7 +219,7 @@ export class NodeSession implements NodeCalls {
   }
 
   async #reusableSandboxes({ hasEmptyDirs }: CheckpointSummary): Promise<readonly string[]> {
-    // An earlier format has no record of the sandboxes.
+    // An exempt pod is deleted if it needs a new sandbox, and an earlier format cannot return its emptyDir volumes.
     return hasEmptyDirs ? this.#unchangedSandboxes : (await this.#readySandboxes()).map(({ podUid }) => podUid);
   }
 
