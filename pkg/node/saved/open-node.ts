@@ -11,13 +11,14 @@ import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { mountPoints } from '../../cluster/host/mount-points.ts';
 import { quickStateFile } from '../../cluster/model/config/quick-node.ts';
-import { pathOnDisk, pathOnNode } from '../../cluster/model/state/node-disk.ts';
+import { pathOnNode } from '../../cluster/model/state/node-disk.ts';
 import type { ClusterManifest } from '../../cluster/saved-files/cluster-file.ts';
 import {
   openSavedCluster,
   requireOneQuickNode,
   type SavedCluster,
 } from '../../cluster/saved-files/container/saved-cluster.ts';
+import { stateEntry } from '../../cluster/saved-files/container/container-disk.ts';
 import { decompress, extractDiskFile } from '../../cluster/saved-files/disk-files.ts';
 import { imageAliases } from '../../cluster/saved-files/image-aliases.ts';
 import { requireArchitecture } from '../../cluster/saved-files/manifest.ts';
@@ -104,7 +105,7 @@ const diskDepth = 2;
 async function extractStateFile({ folder, manifest }: ExtractedCluster): Promise<string> {
   const file = path.join(folder, 'disks');
   const parts = new Map([['disks', { name: 'disks', offset: 0, bytes: (await stat(file)).size }]]);
-  return extractDiskFile({ file, manifest, parts }, pathOnDisk('nodes/m-k8s', quickStateFile), folder);
+  return extractDiskFile({ file, manifest, parts }, stateEntry, folder);
 }
 
 /** Reads the objects of a saved cluster. `restoreVolumesAndImages` restores the rest. */
@@ -135,8 +136,8 @@ export function volumeRules({ isContainer = false }: ClusterManifest, objects: M
   };
 }
 
-async function unpackVolumes(opened: OpenedNode, saved: ExtractedCluster, mounts: readonly string[]): Promise<void> {
-  const { manifest, folder } = saved;
+async function unpackVolumes(opened: OpenedNode, { manifest, folder }: ExtractedCluster): Promise<void> {
+  const mounts = mountPoints().map((mount) => mount.path);
   const disks = decompress(manifest.compression, createReadStream(path.join(folder, 'disks')));
   await restoreVolumes(disks, mounts, volumeRules(manifest, opened.snapshot));
   await mkdir(kubeletRoot, { recursive: true });
@@ -155,7 +156,6 @@ async function importImages({ file, extracted }: OpenedNode, images: LocalImages
 /** Call this before any pod starts. It removes the temporary files of a saved cluster. */
 export async function restoreVolumesAndImages(opened: OpenedNode, images: LocalImages): Promise<void> {
   const { extracted } = opened;
-  const mounts = mountPoints().map((mount) => mount.path);
-  await Promise.all([extracted && unpackVolumes(opened, extracted, mounts), importImages(opened, images)]);
+  await Promise.all([extracted && unpackVolumes(opened, extracted), importImages(opened, images)]);
   if (extracted !== undefined) await rm(extracted.folder, { recursive: true, force: true });
 }

@@ -53,15 +53,16 @@ async function copyVolumes(
     const mountedEarlier = (await listWrittenPaths()).map((written) => written.path);
     const { whole, ofNode, leftOut } = volumePaths(objects, mountedEarlier);
     const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
-    const [all, each] = [path.join(folder, 'whole'), path.join(folder, 'each')];
+    const treeList = path.join(folder, 'whole');
+    const entryList = path.join(folder, 'each');
     const present = await Promise.all(whole.map(async (name) => ((await exists(name)) ? [name] : [])));
-    await writeFile(all, listed([...present.flat(), ...written.filter(isArchivedRecursively)]));
-    await writeFile(each, listed(written.filter((name) => !isArchivedRecursively(name))));
+    await writeFile(treeList, listed([...present.flat(), ...written.filter(isArchivedRecursively)]));
+    await writeFile(entryList, listed(written.filter((name) => !isArchivedRecursively(name))));
     const copied = run(
       'tar',
       [
         ...['-C', '/', ...tarCreateFlags, `--file=${path.join(folder, 'volumes.tar')}`, '--null'],
-        ...['--no-recursion', `--files-from=${each}`, '--recursion', `--files-from=${all}`],
+        ...['--no-recursion', `--files-from=${entryList}`, '--recursion', `--files-from=${treeList}`],
       ],
       { env: tarEnvironment() },
     );

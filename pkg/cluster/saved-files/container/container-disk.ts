@@ -50,6 +50,9 @@ function diskEntry(file: string): string {
   return pathOnDisk(`nodes/${nodeName}`, path.posix.join('/', file));
 }
 
+/** The name of a quick node's state file in the archive of the disks. */
+export const stateEntry = diskEntry(quickStateFile);
+
 /** The archive lacks the parents of its files. On an overlay, their modes would hide those of the root filesystem. */
 function stickyDirectory(directory: string): Buffer {
   const header = { name: diskEntry(directory), type: '5', size: 0 };
@@ -61,7 +64,7 @@ function stickyDirectory(directory: string): Buffer {
 async function* diskArchive(stateFile: string, volumes: AsyncIterable<Buffer> | undefined): AsyncGenerator<Buffer> {
   const { size } = await stat(stateFile);
   // A reader finds the objects without unpacking the volumes.
-  yield tarHeader({ name: diskEntry(quickStateFile), type: '0', size });
+  yield tarHeader({ name: stateEntry, type: '0', size });
   yield* createReadStream(stateFile) as AsyncIterable<Buffer>;
   yield Buffer.concat([tarPadding(size), stickyDirectory('/tmp'), stickyDirectory('/var/tmp')]);
   yield* volumes === undefined ? [tarEnd()] : filterTar(volumes, { rename: diskEntry, isStored: true });
