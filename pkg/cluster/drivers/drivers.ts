@@ -82,16 +82,16 @@ export function driverTitle(driver: DriverName): string {
 export function hostWarning({ checks }: DriverChoice): Advice | undefined {
   const warnings = checks.filter(({ status }) => status === 'warning');
   if (warnings.length === 0) return undefined;
-  const command = fixCommand(warnings);
-  const needsMore = warnings.some(({ rootCommand }) => rootCommand === undefined);
-  const fixes = [
-    ...(command === undefined ? [] : [`Run this, and then stop and start the cluster:\n    ${command}`]),
-    ...(needsMore
-      ? [advice`${coxswain('doctor')} explains the ${command === undefined ? 'fix' : 'other fixes'}.`]
-      : []),
+  const lines: Advice[] = [
+    'the cluster has these limits on this host:',
+    ...warnings.map(({ detail }) => `- ${detail}`),
   ];
-  const lines = warnings.map(({ detail }) => `- ${detail}`);
-  return joinAdvice(['the cluster has these limits on this host:', ...lines, ...fixes], '\n  ');
+  const command = fixCommand(warnings);
+  if (command !== undefined) lines.push(`Run this, and then stop and start the cluster:\n    ${command}`);
+  if (warnings.some(({ rootCommand }) => rootCommand === undefined)) {
+    lines.push(advice`${coxswain('doctor')} explains the ${command === undefined ? 'fix' : 'other fixes'}.`);
+  }
+  return joinAdvice(lines, '\n  ');
 }
 
 /** Aligns the further lines of an error with its first one, which follows "failed: ". */

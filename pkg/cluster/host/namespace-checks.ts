@@ -44,8 +44,9 @@ export const tunFix = `as root, run "${tunCommand}"`;
 function cgroupProblem(): CgroupProblem | undefined {
   if (isRoot()) return controllerProblem();
   const message = cpuDelegationProblem();
+  if (message === undefined) return undefined;
   const rootCommand = lacksOnlyUserManager() ? `loginctl enable-linger ${shellArgument(userName())}` : undefined;
-  return message === undefined ? undefined : { message, rootCommand };
+  return { message, rootCommand };
 }
 
 function hostFacts(): HostFacts {
@@ -127,9 +128,10 @@ function subordinateIds(facts: HostFacts): HostCheck {
     ? 'newuidmap and newgidmap are not installed'
     : `/etc/subuid and /etc/subgid do not give ${user} 65536 IDs`;
   const detail = `${cause}, so containers that need another user than root do not start`;
-  const install = idToolInstallers.find(({ program }) => hasProgram(program))?.command;
-  const addRange = `usermod --add-subuids ${range} --add-subgids ${range} ${shellArgument(user)}`;
-  const commands = [...(hasTools ? [] : [install]), ...(hasSubordinateIds ? [] : [addRange])];
+  // An unknown package manager has no command.
+  const commands: (string | undefined)[] = [];
+  if (!hasTools) commands.push(idToolInstallers.find(({ program }) => hasProgram(program))?.command);
+  if (!hasSubordinateIds) commands.push(`usermod --add-subuids ${range} --add-subgids ${range} ${shellArgument(user)}`);
   const steps = commands.map((command) => (command === undefined ? 'install newuidmap' : `run "${command}"`));
   const fix = `as root, ${steps.join(', and ')}. Then stop and start your clusters`;
   const rootCommand = commands.includes(undefined) ? undefined : commands.join('; ');

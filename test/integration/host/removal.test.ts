@@ -106,7 +106,6 @@ async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<
 function hostWith(afterStart = (): void => undefined) {
   const backendOf = async (context: BackendContext): Promise<ClusterBackend> => {
     const backend = await openBackend(context);
-    Object.assign(backend, { provideDisks: undefined, bootNodes: undefined });
     backend.start = async ({ plan }) => {
       if (plan === 'reset')
         await resetDisks(path.join(context.stateDirectory, 'sandbox'), async () => {}, context.host.progress);

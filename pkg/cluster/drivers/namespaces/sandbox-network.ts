@@ -188,9 +188,7 @@ export class SandboxNetwork {
     if (network === undefined) return [];
     const hasOutbound = !network.offline && this.notice === undefined;
     return [
-      ...((await isListening({ host: '127.0.0.1', port: this.#options.cluster().hostPort }))
-        ? []
-        : ['the port forwarder']),
+      ...((await this.#hasForwarder()) ? [] : ['the port forwarder']),
       ...(needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket })) ? ['the uplink process'] : []),
       ...(hasOutbound && uplinkPid(root) === undefined ? ['slirp4netns'] : []),
     ];
@@ -210,9 +208,14 @@ export class SandboxNetwork {
     } else if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) {
       this.#startUplink();
     }
-    if (await isListening({ host: '127.0.0.1', port: this.#options.cluster().hostPort })) return;
+    if (await this.#hasForwarder()) return;
     progress('restarting the port forwarder');
     await this.#withListeners((listeners) => Promise.resolve(this.#startForwarder(listeners)));
+  }
+
+  /** The forwarder resets connections while the API server is down. */
+  #hasForwarder(): Promise<boolean> {
+    return isListening({ host: '127.0.0.1', port: this.#options.cluster().hostPort });
   }
 
   async #writeConfig(layout: string, keys: Pick<RegistryConfig, 'key' | 'encryptionKey'>): Promise<RegistryConfig> {

@@ -83,7 +83,8 @@ export async function sendContent(
   await using file = await open(content.file);
   const { size } = await file.stat();
   const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(request.headers.range ?? '') ?? [];
-  const [start, end] = [Number(first ?? 0), Math.min(Number(last || Infinity), size - 1)];
+  const start = Number(first ?? 0);
+  const end = Math.min(Number(last || Infinity), size - 1);
   if (first !== undefined && start > end) throw new RegistryError(416, 'RANGE_INVALID', 'invalid range');
   const headers: OutgoingHttpHeaders = {
     'content-type': content.mediaType ?? 'application/octet-stream',

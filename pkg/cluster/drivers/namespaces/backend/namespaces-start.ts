@@ -80,9 +80,9 @@ async function removeSurplusWorkers(
     await cluster.mode.objectsInMemory?.flush();
     await driver.remove(node);
   };
-  const untaint = (): Promise<void> => {
-    const client = connectAdmin(cluster.stateDirectory, cluster.clock);
-    return untaintControlPlanes(client).finally(() => client.close());
+  const untaint = async (): Promise<void> => {
+    using client = connectAdmin(cluster.stateDirectory, cluster.clock);
+    await untaintControlPlanes(client);
   };
   const left = context.spec.workers;
   await removeWorkers({ control, workers: driver.surplus, left, untaint, powerOff, remove, progress });
