@@ -144,6 +144,21 @@ test('a checkpoint right after a rollback has the files of a container that had 
   expect(readdirSync(ownFiles(String(webStatus().containerID)))).toEqual(['seed']);
 });
 
+test.each([
+  ['has run for a while', 5, ['seed']],
+  ['is in a crash loop', 0, []],
+])('a checkpoint right after the restart of a container that %s', async (_, runSeconds, expectedFiles) => {
+  await rig.advanceSeconds(runSeconds);
+  await crashWeb();
+  writeFileSync(path.join(ownFiles(String(webStatus().containerID)), 'seed'), '');
+  await finish(rollback().holdStarts());
+  await finish(rollback().shutDownPods([uid], bootPlan().directory));
+  await clearWeb(1);
+  await finish(rollback().releaseStarts(bootPlan([uid])));
+  await rig.until('it is ready', () => rig.isReady('web'));
+  expect(readdirSync(ownFiles(String(webStatus().containerID)))).toEqual(expectedFiles);
+});
+
 test('a pod whose files cannot be saved keeps running', async () => {
   rig.runtime.upperDirectory = undefined;
   await finish(rollback().holdStarts());

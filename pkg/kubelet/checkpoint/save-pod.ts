@@ -26,7 +26,7 @@ import {
 
 /** The kernel picks ports from here on, so a program is unlikely to get the same one again. */
 const firstEphemeralPort = 32_768;
-/** A container that has restarted this recently is probably in a crash loop, and has no files that anyone needs. */
+/** A container whose former run and current run are both this short is in a crash loop, and has no lasting files. */
 const crashMsMax = 500;
 
 export interface SavePodDeps extends PodDirectoriesDeps {
@@ -54,6 +54,14 @@ async function readPorts(deps: SavePodDeps, pod: Pod, [container]: readonly Runt
   return ports.filter((port) => port < firstEphemeralPort);
 }
 
+function isCrashLooping(state: PodRuntimeState, container: RuntimeContainer, nowMs: number): boolean {
+  const former = state.containers.find(({ name, id }) => name === container.name && id !== container.id);
+  if (former === undefined) return false;
+  const formerRunMs = (former.finishedAtNs - former.startedAtNs) / 1e6;
+  const currentRunMs = nowMs - container.startedAtNs / 1e6;
+  return formerRunMs < crashMsMax && currentRunMs < crashMsMax;
+}
+
 /** Changes nothing. Rejects if the pod's files cannot be saved. `restoredIds` are the containers with saved files. */
 export async function takeInventory(
   deps: SavePodDeps,
@@ -65,9 +73,9 @@ export async function takeInventory(
   const sandbox = readySandbox(state);
   // An ephemeral container never starts again.
   const names = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map(({ name }) => name);
-  const mayBeCrashing = ({ id, restartCount, startedAtNs }: RuntimeContainer): boolean =>
-    restartCount > 0 && stoppedAtMs - startedAtNs / 1e6 < crashMsMax && !restoredIds.has(id);
-  const containers = runningContainers(state).filter((each) => names.includes(each.name) && !mayBeCrashing(each));
+  const containers = runningContainers(state)
+    .filter(({ name }) => names.includes(name))
+    .filter((container) => restoredIds.has(container.id) || !isCrashLooping(state, container, stoppedAtMs));
   const memory = await findMemoryDirectories(deps, pod, sandbox?.id ?? 'none');
   const directories: LocatedDirectory[] = [...memory].map(([name, path]) => ({ name, path }));
   const images: Record<string, string> = {};
