@@ -3,6 +3,7 @@ import path from 'node:path';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
 import { LocalCluster } from '../../pkg/cluster/cluster.ts';
+import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
 import { Progress } from '../../pkg/cluster/model/contracts/progress.ts';
 import { findExecutables } from '../../pkg/cluster/host/find-executable.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
@@ -32,8 +33,12 @@ async function pathWithClient(searchPath: string, clientDirectory: string, socke
   return [...directories, clientDirectory].join(path.delimiter);
 }
 
-async function engineVariables(line: CommandLine, session: Session): Promise<Environment> {
-  const { cluster, host } = selectCluster(line, session, line.args[0]);
+/** Opens a cluster's builder, and returns the changes of the variables that point Docker's clients at it. */
+export async function builderVariables(
+  cluster: LocalCluster,
+  host: ClusterHost,
+  session: Session,
+): Promise<Environment> {
   const cacheBytesMax = buildCacheLimit(host.env);
   const progress = new Progress((text) => process.stderr.write(session.format(text)), undefined, process.stderr.isTTY);
   const { service } = new LocalCluster(cluster.stateDirectory, { ...host, progress }, { driver: cluster.spec.driver });
@@ -45,13 +50,18 @@ async function engineVariables(line: CommandLine, session: Session): Promise<Env
   return { ...activatingVariables(original, socket), ...(PATH !== host.env['PATH'] && { PATH }) };
 }
 
+async function changedVariables(line: CommandLine, session: Session): Promise<Environment> {
+  if (line.boolean('unset') === true) return restoringVariables(process.env);
+  const { cluster, host } = selectCluster(line, session, line.args[0]);
+  return builderVariables(cluster, host, session);
+}
+
 export const dockerEnv: Action = async (line, session) => {
   const userShell = path.basename(process.env['SHELL'] ?? '') === 'fish' ? 'fish' : 'bash';
   const shell = line.choice('shell', envShells) ?? userShell;
   // A shell runs the output.
   session.printsToStandardError = true;
-  const variables =
-    line.boolean('unset') === true ? restoringVariables(process.env) : await engineVariables(line, session);
+  const variables = await changedVariables(line, session);
   for (const [name, value] of Object.entries(variables)) {
     session.write(`${assignment(shell, name, value)}\n`);
   }

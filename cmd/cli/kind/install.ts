@@ -34,7 +34,16 @@ export function kindScript(platform: string, node: string, command: string): rea
   return ['kind', [...lines, `exec "$node" ${shellArgument(command)} kind "$@"`, ''].join('\n')];
 }
 
-/** Returns a script that passes commands to the next docker in PATH. Only those that can concern a node start Node.js. */
+/** The commands of docker that a cluster's builder can serve. */
+export const imageCommands: readonly string[] = [
+  ...['build', 'buildx', 'builder', 'image', 'images', 'tag', 'rmi', 'history'],
+  ...['pull', 'push', 'save', 'load', 'login', 'logout'],
+];
+
+/**
+ * Returns a script that passes commands to the next docker in PATH. Only those that can concern a node, or that need the
+ * builder, start Node.js.
+ */
 export function dockerScript(node: string, command: string): string {
   return `#!/bin/sh
 # ${marker}
@@ -50,6 +59,8 @@ case "$1 $2" in
   'network inspect' | 'network connect' | 'network disconnect') ;;
   'stop '* | 'kill '* | 'start '* | 'restart '* | 'pause '* | 'unpause '* | 'rm '* | 'update '* | 'stats '*) ;;
   'top '* | 'attach '* | 'wait '* | 'rename '* | 'commit '* | 'export '* | 'diff '*) ;;
+  ${imageCommands.map((name) => `'${name} '*`).join(' | ')})
+    if [ -n "$docker" ] && "$docker" version < /dev/null > /dev/null 2>&1; then exec "$docker" "$@"; fi ;;
   *) case $* in *container:*) ;; *) [ -z "$docker" ] || exec "$docker" "$@" ;; esac ;;
 esac
 ${nodeLines(node).join('\n')}
@@ -64,11 +75,18 @@ export async function isOwnScript(file: string): Promise<boolean> {
   return buffer.includes(marker);
 }
 
+/** Returns the first docker executable that is not Coxswain's script, or '' if there is none. */
+export async function realDocker(searchPath?: string): Promise<string> {
+  for (const file of findExecutables('docker', searchPath)) {
+    if (!(await isOwnScript(file).catch(() => false))) return file;
+  }
+  return '';
+}
+
 /** Returns the docker executable that Coxswain's hides, or '' if there is none. Returns undefined unless it is in use. */
 export async function hiddenDocker(): Promise<string | undefined> {
-  const files = findExecutables('docker');
-  const isOwn = await Promise.all(files.map((file) => isOwnScript(file).catch(() => false)));
-  return isOwn[0] === true ? (files[isOwn.indexOf(false)] ?? '') : undefined;
+  const docker = await realDocker();
+  return docker === (findExecutables('docker')[0] ?? '') ? undefined : docker;
 }
 
 /** Writes executables that run this installation, and returns their paths. It never replaces another program. */

@@ -15,7 +15,7 @@ const names = Object.keys(kindCommands) as readonly KindCommand[];
 const allFlags = { group: '', summary: '', flags: Object.values(kindCommands).flatMap(({ flags }) => flags) };
 
 const overview = (): string =>
-  `Runs kind's commands with Coxswain.\n\nUsage: coxswain kind COMMAND [flags]\n       coxswain kind --install DIR [--docker]\n\nCommands:\n${twoColumns(names.map((name) => [name, kindCommands[name].summary]))}\n--install writes a "kind" executable to DIR, for scripts that call kind.\n--docker also writes a "docker" executable, whose commands, such as exec and stop, act on nodes too.\n`;
+  `Runs kind's commands with Coxswain.\n\nUsage: coxswain kind COMMAND [flags]\n       coxswain kind --install DIR [--docker]\n\nCommands:\n${twoColumns(names.map((name) => [name, kindCommands[name].summary]))}\n--install writes a "kind" executable to DIR, for scripts that call kind.\n--docker also writes a "docker" executable, whose commands, such as exec and stop, act on nodes too.\nIf no engine responds, it builds images in the current cluster.\n`;
 
 /** Scripts pass unset variables as empty values, which kind treats as defaults. */
 function withoutEmptyValues(argv: readonly string[]): readonly string[] {

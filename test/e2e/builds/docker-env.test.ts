@@ -170,6 +170,14 @@ describe('a cluster of kind', () => {
     await developer.createKindCluster();
   });
 
+  test('without docker-env and an engine, docker build goes to the builder of the current context', async () => {
+    const script = `docker build -t scaffold:1 ${project('scaffold')}; kind load docker-image scaffold:1`;
+    const { code, stderr } = await developer.run(['sh', '-ec', script]);
+    expect(stderr).toContain('No container engine responds. Using the builder of the cluster "kind".');
+    expect(code).toBe(0);
+    expect(await developer.podOutput('scaffold:1', undefined, 'kind-control-plane')).toBe('scaffold');
+  });
+
   test('kind load docker-image accepts the result of docker build', async () => {
     await shell(`docker build -t operator:1 ${project('operator')}; kind load docker-image operator:1`);
     expect(await developer.podOutput('operator:1', undefined, 'kind-control-plane')).toBe('operator');
@@ -178,6 +186,13 @@ describe('a cluster of kind', () => {
   test('without an engine, it accepts only an image that the cluster has', async () => {
     expect((await developer.run(['kind', 'load', 'docker-image', 'operator:1'])).code).toBe(0);
     expect((await developer.run(['kind', 'load', 'docker-image', 'operator:2'])).code).toBe(1);
+  });
+
+  test('the variables of docker-env survive the deletion and creation of the cluster', async () => {
+    await shell(
+      `kind delete cluster; kind create cluster; docker version; docker build -t again:1 ${project('again')}`,
+    );
+    expect(await developer.podOutput('again:1', undefined, 'kind-control-plane')).toBe('again');
   });
 
   testWith(installed('tilt'))('an unchanged Tiltfile loads through kind', () => expectTiltToDeploy('through kind'));

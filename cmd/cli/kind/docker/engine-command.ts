@@ -4,8 +4,8 @@ import type { CommandResult } from '../../../../pkg/cluster/model/contracts/node
 import { exitCodeOf, runCommand } from '../../../../pkg/cluster/host/run-command.ts';
 
 /** Starts a program, and passes this process's termination on to it. */
-export function startProgram([program = '', ...args]: readonly string[], stdio: StdioOptions) {
-  const child = spawn(program, args, { stdio });
+export function startProgram([program = '', ...args]: readonly string[], stdio: StdioOptions, env = process.env) {
+  const child = spawn(program, args, { stdio, env });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   return { child, exitCode: once(child, 'exit').then(() => exitCodeOf(child)) };
 }
@@ -24,8 +24,8 @@ export class EngineCommand {
   }
 
   /** Runs it with the standard streams of this process, and returns its exit code. */
-  async attach(args: readonly string[]): Promise<number> {
-    if (this.#file !== '') return startProgram([this.#file, ...args], 'inherit').exitCode;
+  async attach(args: readonly string[], env = process.env): Promise<number> {
+    if (this.#file !== '') return startProgram([this.#file, ...args], 'inherit', env).exitCode;
     process.stderr.write(missing.stderr);
     return missing.code;
   }
