@@ -36,7 +36,7 @@ tests=(
   debootstrap=/usr/sbin/debootstrap libfaketime="$libraries/faketime/libfaketimeMT.so.1"
   python3-httpx=/usr/lib/python3/dist-packages/httpx/__init__.py python3-h2=/usr/lib/python3/dist-packages/h2/__init__.py
   default-jre-headless=java ecj=ecj libokhttp-java=/usr/share/java/okhttp.jar libgoogle-gson-java=/usr/share/java/gson.jar
-  chromium-headless-shell=chromium-headless-shell firefox-esr=firefox-esr
+  chromium-headless-shell=chromium-headless-shell firefox-esr=firefox-esr libnss3-tools=certutil
   redis-server=/usr/bin/redis-server postgresql=/usr/lib/postgresql xfsprogs=/usr/sbin/mkfs.xfs
 )
 # absent ENTRY...: prints the packages whose file is missing.

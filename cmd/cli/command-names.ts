@@ -5,6 +5,7 @@ export const commandNames = [
   'checkpoint',
   'rollback',
   'url',
+  'ca',
   'tool',
   'report',
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],

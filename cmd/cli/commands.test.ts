@@ -32,6 +32,10 @@ const describeBuild = ({ stateDirectory, deployDirectory, bundle, caFiles, keeps
   JSON.stringify({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages });
 
 replaceExports('cluster/drivers/drivers', { openBackend: async (context: BackendContext) => backends.open(context) });
+replaceExports('cluster/local-ca', {
+  installIngressCa: async () => undefined,
+  provideLocalCa: async () => ({ certPem: 'CERTIFICATE\n', keyPem: 'KEY\n' }),
+});
 replaceExports('cluster/host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
 replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOfDriver('docker') });
 replaceExports('cluster/drivers/vagrant/host-checks', { vagrantChecks: checksOfDriver('vagrant') });

@@ -251,6 +251,13 @@ export const commands = {
     argumentsMax: 1,
     flags: selection,
   },
+  ca: {
+    group: working,
+    summary: "Print the CA of the Ingresses' default certificate, and how to trust it",
+    details: 'All your clusters share it. It is valid only for local names, such as those below "localhost".',
+    argumentsMax: 0,
+    flags: [],
+  },
   tool: {
     group: working,
     summary: 'Run a program of this host, such as helm, against the cluster',
@@ -405,7 +412,9 @@ export const commands = {
     details:
       'Existing clusters keep working. The next new cluster downloads and builds its images again. Docker images are kept.',
     argumentsMax: 0,
-    flags: [{ name: 'all', description: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
+    flags: [
+      { name: 'all', description: 'Delete all your clusters and your local CA too, as before you uninstall Coxswain.' },
+    ],
   },
   'node-image': {
     group: installation,

@@ -60,6 +60,7 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
   }),
 }));
 replaceExports('client/check-downgrade', { checkDowngrade: async () => record('[api] check the stored objects') });
+replaceExports('cluster/local-ca', { installIngressCa: async () => undefined });
 replaceExports('cluster/host/probe/probe-host', { probeHost: async (directory: string) => ({ directory }) });
 // These look at the nodes at intervals, so their calls depend on the speed of the host.
 replaceExports('cluster/readiness/component-failures', { canInspect: () => false });

@@ -45,6 +45,7 @@ replaceExports('cluster/drivers/drivers', {
 replaceExports('cluster/saved/open-cluster', {
   readManifest: async (file: string) => JSON.parse(host.files.read(file)) as unknown,
 });
+replaceExports('cluster/local-ca', { installIngressCa: async () => undefined });
 replaceExports('cluster/temporary/reaper', { startReaper: async () => () => undefined });
 
 const fromFlag = ({ from }: Request): readonly string[] => (from === undefined ? [] : [`--from=${from}`]);

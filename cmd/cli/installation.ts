@@ -6,6 +6,7 @@ import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
 import { fixCommand, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
+import { removeLocalCa } from '../../pkg/cluster/local-ca.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 import { driverNames } from '../../pkg/cluster/model/contracts/driver-features.ts';
@@ -65,6 +66,9 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
     if (await pruneBuildCache(clusters.open(name).stateDirectory)) {
       session.print(`Removed the build cache of the cluster "${name}".`);
     }
+  }
+  if (line.boolean('all') === true && (await removeLocalCa(process.env))) {
+    session.print('Deleted the local CA. If you have trusted it, remove it from your trust stores.');
   }
   const stores = await new StorePool(userStoresDirectory(process.env)).prune();
   if (stores.inUse > 0) session.print('Kept the build cache that a running build uses.');

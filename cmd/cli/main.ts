@@ -12,6 +12,7 @@ import { dashboard, kubeconfig, list, logs, setLink, shell } from './inspection.
 import { doctor, prune, version } from './installation.ts';
 import { checkpoint, rollback } from './checkpoints.ts';
 import { deleteClusters, reset, save, start, stop, upgrade } from './lifecycle.ts';
+import { printLocalCa } from './local-ca.ts';
 import { Session, type Action } from './session.ts';
 import { report } from './report.ts';
 import { status, url } from './status.ts';
@@ -46,6 +47,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
   checkpoint,
   rollback,
   url,
+  ca: printLocalCa,
   tool,
   report,
   'image build': buildImage,

@@ -14,6 +14,7 @@ import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
 import { openBackend } from '../../pkg/cluster/drivers/drivers.ts';
 import { Clusters } from '../../pkg/cluster/clusters.ts';
 import { defaultName, type ClusterLocation, ClusterDirectories } from '../../pkg/cluster/directories.ts';
+import { installIngressCa } from '../../pkg/cluster/local-ca.ts';
 import { selectCluster } from '../../pkg/cluster/select.ts';
 import { attempt } from '../../pkg/base/errors.ts';
 
@@ -101,6 +102,7 @@ export class Session {
       bundle,
       deployDirectory,
       backendOf: openBackend,
+      installIngressCa,
       env: process.env,
       progress: this.#progress,
       print: this.print,

@@ -17,7 +17,6 @@ import { checkWithHaproxy } from '../../pkg/addons/ingress/haproxy/check-config.
 import { callRuntimeApi } from '../../pkg/addons/ingress/haproxy/runtime-api.ts';
 import { Proxy } from '../../pkg/addons/ingress/haproxy/proxy.ts';
 import { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
-import type { Certificate } from '../../pkg/addons/ingress/model.ts';
 import { findOptionalKinds } from '../../pkg/addons/ingress/gateway/optional-kinds.ts';
 import { sameJson } from '../../pkg/base/same-json.ts';
 import { rulesVersionServer } from './rules-version-server.ts';
@@ -76,13 +75,6 @@ export const optionRows: readonly OptionRow[] = [
   { name: 'healthz-port', type: 'int', default: '10256', description: 'Port of /healthz, /readyz and /metrics.' },
 ];
 
-/** The default certificate, for hosts without their own. The PKI code is loaded when the first Ingress needs it. */
-async function makeCertificate(nowMs: number): Promise<Certificate> {
-  const { createSelfSigned } = await import('../../pkg/base/pki/certificates.ts');
-  const { cert, key } = await createSelfSigned('coxswain-ingress', nowMs);
-  return { pem: cert + key, hosts: [] };
-}
-
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
@@ -126,7 +118,6 @@ export async function main(argv: readonly string[]): Promise<void> {
         others: [gateways],
         proxy,
         events: new EventRecorder(client, { component: 'ingress-controller' }, deps),
-        makeCertificate: () => makeCertificate(deps.clock.nowMs()),
       },
     );
     const health = new HealthServer({

@@ -1,3 +1,5 @@
+import type { Service } from '../generated/types/core-v1.ts';
+
 /**
  * Tells the ingress controller where the host publishes the ports of its Services, as in `80=8080,443=8443`. Redirects
  * need that.
@@ -6,6 +8,11 @@ export const hostPortsAnnotation = 'coxswain.io/host-ports';
 
 /** Marks the Services that the ingress controller creates for Gateways. */
 export const gatewayNamespaceLabel = 'coxswain.io/gateway-namespace';
+
+/** Whether a Service leads to the built-in ingress controller, for the Ingresses or for a Gateway. */
+export function isOfIngressController({ metadata: { namespace, name, labels } }: Service): boolean {
+  return (namespace === 'kube-system' && name === 'ingress') || labels?.[gatewayNamespaceLabel] !== undefined;
+}
 
 /** Takes the host's ports by Service port. */
 export function formatHostPorts(ports: ReadonlyMap<number, number>): string {

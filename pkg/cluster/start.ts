@@ -94,6 +94,17 @@ async function publishPorts(run: PlanRun): Promise<void> {
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
+/** The cluster also works without the CA. */
+async function provideIngressCa({ stateDirectory, plan, host }: PlanRun): Promise<void> {
+  if (plan.spec.disable.includes('ingress')) return;
+  try {
+    await host.installIngressCa?.(stateDirectory, host.env);
+  } catch (err) {
+    const fix = err instanceof ClusterError ? err.advice : advice`run ${coxswain('start')} to try again`;
+    warn(host, [advice`the local CA may not sign the Ingresses' certificate: ${errorMessage(err)}; ${fix}`]);
+  }
+}
+
 /** Records the settings and the version that the cluster really has. */
 async function completeRecord(run: PlanRun, { actual, versions }: StartedCluster): Promise<void> {
   const { stateDirectory, plan, host } = run;
@@ -134,6 +145,7 @@ async function runSteps(run: PlanRun): Promise<StartedCluster> {
   await step(() => recordSettings(run));
   const started = await step(() => backend.start(startRequest(run)));
   await step(() => publishPorts(run));
+  await step(() => provideIngressCa(run));
   await step(() => completeRecord(run, started));
   await step(() => changeVersion(run, started));
   return started;

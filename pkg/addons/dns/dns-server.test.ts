@@ -273,6 +273,21 @@ describe('a server on real sockets', () => {
     await until('the node is gone', async () => addresses(await request('W7'))[0] === '192.0.2.9');
   });
 
+  test('the local hosts of Ingresses resolve while their Service lists them', async () => {
+    const annotations = { 'coxswain.io/local-hosts': 'login.localhost,*.shop.localtest.me,bank.example.org' };
+    const metadata = { namespace: 'kube-system', name: 'ingress-local-hosts', annotations };
+    const spec = { clusterIP: '10.96.0.77', clusterIPs: ['10.96.0.77'], ports: [{ port: 8443 }] };
+    api.seed(services, { apiVersion: 'v1', kind: 'Service', metadata, spec });
+    await until('the host resolves', async () => addresses(await request('login.localhost'))[0] === '10.96.0.77');
+    expect(addresses(await request('A.b.Shop.localtest.me'))).toEqual(['10.96.0.77']);
+    expect((await request('login.localhost', 'AAAA')).answers).toEqual([]);
+    for (const other of ['other.localhost', 'shop.localtest.me', 'bank.example.org']) {
+      expect(addresses(await request(other))).toEqual(['192.0.2.9']);
+    }
+    api.remove(services, 'kube-system/ingress-local-hosts');
+    await until('the host is gone', async () => addresses(await request('login.localhost'))[0] === '192.0.2.9');
+  });
+
   test("measures queries under upstream's names, including those that reuse an encoded answer", async () => {
     const sums = async (): Promise<readonly number[]> => {
       const lines = (await (await fetch(`http://127.0.0.1:${http}/metrics`)).text()).split('\n');

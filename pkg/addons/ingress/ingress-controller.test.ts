@@ -61,7 +61,6 @@ test('batches changes into one reload, writes the status once, and does nothing 
         { ...deps, runtimeApi: running.runtimeApi, checkConfig: running.checkConfig },
       ),
       events: new EventRecorder(client, { component: 'test' }, deps),
-      makeCertificate: () => Promise.resolve({ pem: 'fallback', hosts: [] }),
     },
   );
   const stop = new AbortController();

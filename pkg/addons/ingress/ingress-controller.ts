@@ -1,4 +1,5 @@
 import { isServedIngress } from '../../api/ingress-classes.ts';
+import { localHostsService } from '../../api/local-hosts.ts';
 import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { onRollback } from '../../base/rollbacks.ts';
@@ -8,13 +9,17 @@ import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress } from '../../generated/types/networking-v1.ts';
 import { findClosures, type Closures } from './closures.ts';
+import { ingressCa } from './cluster/certificates.ts';
 import type { ClusterState } from './cluster/cluster-state.ts';
 import { yieldDefaultClass } from './cluster/default-class.ts';
 import { writeIngresses } from './cluster/write-status.ts';
+import { DefaultCertificate } from './default-certificate.ts';
+import { isGatewayService } from './gateway/gateway-services.ts';
 import { backendsOf } from './haproxy/render.ts';
 import { modelVersion, type Proxy } from './haproxy/proxy.ts';
 import { headerConfigMapsOf } from './ingress/custom-headers.ts';
 import { oldestFirst } from './ingress/ingress-access.ts';
+import { listLocalHosts, planLocalService, syncLocalService } from './local-hosts.ts';
 import type { Certificate, ProxyModel } from './model.ts';
 import { authSecretsOf, type IngressPorts } from './ingress/auth-annotations.ts';
 import { planIngressFrontend, type IngressFrontend } from './plan.ts';
@@ -35,8 +40,6 @@ export interface IngressControllerDependencies extends ClientDependencies {
   readonly others: readonly RouteSource[];
   readonly proxy: Proxy;
   readonly events: EventRecorder;
-  /** Creates the default certificate, for hosts without their own. */
-  readonly makeCertificate: () => Promise<Certificate>;
 }
 
 interface Plan {
@@ -61,7 +64,7 @@ export class IngressController implements LifecycleService {
   readonly #options: IngressControllerOptions;
   readonly #deps: IngressControllerDependencies;
   readonly #queue: WorkQueue;
-  #certificate: Certificate | undefined;
+  readonly #certificate: DefaultCertificate;
   #reported = new Set<string>();
   /** The closures that were found for a version of the model in which nothing is closed. */
   #checked: { readonly version: string; readonly closures: Closures } = { version: '', closures: new Map() };
@@ -70,6 +73,7 @@ export class IngressController implements LifecycleService {
   constructor(options: IngressControllerOptions, deps: IngressControllerDependencies) {
     this.#options = options;
     this.#deps = deps;
+    this.#certificate = new DefaultCertificate(deps.clock);
     this.#queue = new WorkQueue({ name: this.name, clock: deps.clock, logger: deps.logger, workers: 1 });
   }
 
@@ -98,7 +102,7 @@ export class IngressController implements LifecycleService {
     const { client, state, proxy, logger } = this.#deps;
     const ownService = { namespace: this.#options.namespace, name: this.#options.service };
     const changeCount = this.#changeCount;
-    const plan = await this.#acceptedPlan(await this.#planner(signal));
+    const plan = await this.#plan(signal);
     const { ingress, others, model } = plan;
     state.use([...[...backendsOf(model).values()].flatMap(({ service }) => service ?? []), ownService]);
     const result = await proxy.apply(model, (key) => state.serversOf(key), signal);
@@ -111,36 +115,56 @@ export class IngressController implements LifecycleService {
     // Clients connect as soon as they see an address, so the proxy's own pod must be ready first.
     if (state.isStarting(ownService)) return yieldDefaultClass(client, state.classes(), signal);
     await tryAll(
+      () => this.#publishLocalHosts(plan, signal),
       () => writeIngresses(client, plan.ingresses, new Set(ingress.served), plan.service, signal),
       () => tryEach(others, (other) => other.publish(signal)),
       () => yieldDefaultClass(client, state.classes(), signal),
     );
   }
 
+  async #publishLocalHosts({ model, service }: Plan, signal: AbortSignal): Promise<void> {
+    const { client, state } = this.#deps;
+    const gatewayServices = state.services(this.#options.namespace).filter(isGatewayService);
+    const wanted = planLocalService(model, service === undefined ? gatewayServices : [service, ...gatewayServices]);
+    const stored = state.view.service(localHostsService.namespace, localHostsService.name);
+    await syncLocalService(client, wanted, stored, signal);
+  }
+
+  /** The default certificate is a part of the plan, and covers the plan's hosts. A change of those takes two rounds. */
+  async #plan(signal: AbortSignal): Promise<Plan> {
+    const ca = ingressCa(this.#deps.state.view);
+    const former = await this.#certificate.provide(ca);
+    const planWithFormer = await this.#planner(former, signal);
+    const draft = planWithFormer(new Map());
+    const current = await this.#certificate.provide(ca, listLocalHosts(draft.model));
+    if (current === former) return this.#acceptedPlan(draft, planWithFormer);
+    const planWith = await this.#planner(current, signal);
+    return this.#acceptedPlan(planWith(new Map()), planWith);
+  }
+
   /** Returns a function that plans the objects as they are now. */
-  async #planner(signal: AbortSignal): Promise<(closures: Closures) => Plan> {
+  async #planner(defaultCertificate: Certificate, signal: AbortSignal): Promise<(closures: Closures) => Plan> {
     const { state } = this.#deps;
     const { namespace, ports } = this.#options;
     const ingresses = state.ingresses();
     const classes = state.classes();
-    if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
+    const fallback = ingresses.length > 0 ? defaultCertificate : undefined;
     const served = ingresses.filter((row) => isServedIngress(row, classes));
     await state.watchSecrets(served.flatMap(authSecretsOf), signal);
     await state.watchConfigMaps(served.flatMap(headerConfigMapsOf), signal);
     const services = state.services(namespace);
     const service = services.find(({ metadata }) => metadata.name === this.#options.service);
-    const planners = this.#deps.others.map((source) => source.planner(state.view, services));
+    const planners = this.#deps.others.map((source) => source.planner(state.view, services, defaultCertificate));
     return (closures) => {
-      const ingress = planIngressFrontend(ingresses, classes, state.view, ports, service, this.#certificate, closures);
+      const ingress = planIngressFrontend(ingresses, classes, state.view, ports, service, fallback, closures);
       const others = planners.map((planOther) => planOther(closures));
       const model = { frontends: [ingress.frontend, ...others.flatMap(({ frontends }) => frontends)] };
       return { ingresses, service, ingress, others, model };
     };
   }
 
-  /** Returns the plan in which the objects that the proxy rejects are closed. */
-  async #acceptedPlan(planWith: (closures: Closures) => Plan): Promise<Plan> {
-    const open = planWith(new Map());
+  /** Returns the plan in which the objects that the proxy rejects are closed. In `open`, none is. */
+  async #acceptedPlan(open: Plan, planWith: (closures: Closures) => Plan): Promise<Plan> {
     const objects = [...oldestFirst(open.ingress.served), ...open.others.flatMap(({ served }) => served)];
     // An object that was created again has the same model, and another UID.
     const version = [modelVersion(open.model), ...objects.map(({ metadata }) => metadata.uid)].join();

@@ -60,6 +60,8 @@ export interface Certificate {
   readonly pem: string;
   /** The server names for which it is served. If empty, the names in the certificate are used. */
   readonly hosts: readonly string[];
+  /** If set, it is served only for the server names that no other certificate covers. */
+  readonly isDefault?: true;
 }
 
 /** One Gateway listener, or all Ingresses. A request is routed only by the section with the most specific host. */

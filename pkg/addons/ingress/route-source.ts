@@ -3,7 +3,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Closures } from './closures.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import type { Frontend } from './model.ts';
+import type { Certificate, Frontend } from './model.ts';
 
 /** An additional informer that `ClusterState` runs. */
 export interface Watch {
@@ -17,7 +17,11 @@ export interface RouteSource {
   /** The informers that `ClusterState` runs for this source. */
   readonly watches: readonly Watch[];
   /** Returns a function that plans the objects as they are now. `services` are those in the proxy's namespace. */
-  planner(view: ClusterView, services: readonly Service[]): (closures: Closures) => RoutePlan;
+  planner(
+    view: ClusterView,
+    services: readonly Service[],
+    defaultCertificate: Certificate,
+  ): (closures: Closures) => RoutePlan;
 }
 
 /** The subject and text of a warning event. */

@@ -10,7 +10,7 @@ import { pemText } from '../x509/pem.ts';
 import { writeSubject } from '../x509/subject.ts';
 import { generateKeys, privateKeyPem, type KeyObjects } from './keys.ts';
 import { verifiedRequest, type CertificateIdentity } from './signing-requests.ts';
-import { hostNames, nameExtensions, publicKeyInfo, signed, writeAlgorithm } from './syntax.ts';
+import { domainConstraints, hostNames, nameExtensions, publicKeyInfo, signed, writeAlgorithm } from './syntax.ts';
 import type { KeyPair } from './pem-pair.ts';
 import { usageExtensions, type KeyUsage } from './usages.ts';
 
@@ -79,6 +79,32 @@ export function certifyCaKeys(
   const ca = { certPem: certificate(content, privateKey), keyPem: privateKeyPem(privateKey) };
   issuers.set(ca, { name, id, key: privateKey });
   return ca;
+}
+
+export interface ServerCaRequest extends Pick<CertificateTerms, 'notBeforeMs' | 'notAfterMs'> {
+  readonly commonName: string;
+  /** The CA can certify only these DNS names and those below them, and no IP address. */
+  readonly domains: readonly string[];
+}
+
+/** Creates a CA for TLS servers. With a `root` it is an intermediate CA, and without one it signs itself. */
+export async function createServerCa(request: ServerCaRequest, root?: KeyPair): Promise<KeyPair> {
+  const { commonName, domains, notBeforeMs, notAfterMs } = request;
+  const { publicKey, privateKey } = await generateKeys('ECDSA-P256');
+  const name = writeSubject({ commonName });
+  const key = publicKeyInfo(publicKey);
+  const id = keyId(key);
+  const issuer = root === undefined ? { name, id, key: privateKey } : issuerOf(root);
+  const furtherCaCount = root === undefined ? 1 : 0;
+  const extensions: Extension[] = [
+    { oid: oids.basicConstraints, critical: true, value: sequence(yes, derInteger(Buffer.of(furtherCaCount))) },
+    ...usageExtensions(['cert sign', 'server auth']),
+    { oid: oids.subjectKeyId, value: octets(id) },
+    { oid: oids.authorityKeyId, value: sequence(numbered(0, issuer.id)) },
+    domainConstraints(domains),
+  ];
+  const content = { subject: name, issuer: issuer.name, publicKey: key, notBeforeMs, notAfterMs, extensions };
+  return { certPem: certificate(content, issuer.key), keyPem: privateKeyPem(privateKey) };
 }
 
 /** Creates a key and a leaf certificate signed by `ca`. */

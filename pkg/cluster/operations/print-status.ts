@@ -27,8 +27,9 @@ function portLine(forwarded: ForwardedPort): string {
   return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
 }
 
-function routeLine({ kind, name, host, url = 'no address yet' }: RouteUrl): string {
-  return `${`${url.padEnd(26)} ${kind}/${name} ${host}`.trimEnd()}\n`;
+function routeLines({ kind, name, host, url = 'no address yet', httpsUrl }: RouteUrl): readonly string[] {
+  const urls = httpsUrl === undefined ? [url] : [url, httpsUrl];
+  return urls.map((text) => `${`${text.padEnd(26)} ${kind}/${name} ${host}`.trimEnd()}\n`);
 }
 
 /** The URL has a lasting token with an administrator's access, so only a private output gets it. */
@@ -61,7 +62,7 @@ export function statusText(spec: CompleteSpec, report: StatusReport, isPrivate: 
     ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
     ...ports.filter(({ origin }) => origin === undefined).map(portLine),
     routes.length === 0 ? '' : '\nIngresses and routes:\n',
-    ...routes.map(routeLine),
+    ...routes.flatMap(routeLines),
     ...report.warnings.map((warning) => advice`\nWarning: ${warning}\n`),
     tables === undefined ? '' : `\n$ kubectl get nodes -o wide\n${tables.nodes}`,
     tables === undefined ? '' : `\n$ kubectl get pods -A -o wide\n${tables.pods}`,

@@ -18,7 +18,7 @@ const readySlice = object('EndpointSlice', 'kube-system/ingress', { endpoints: [
 
 function clientWith(...objects: readonly ApiObject[]): Client {
   const ofKind = ({ kind }: Resource): readonly ApiObject[] =>
-    [controller, readySlice, ...objects].filter((candidate) => candidate.kind === kind);
+    [...objects, controller, readySlice].filter((candidate) => candidate.kind === kind);
   return {
     list: async (resource: Resource) => ({ items: ofKind(resource) }),
     get: async (resource: Resource, metadata: ApiObject['metadata']) =>
@@ -113,4 +113,15 @@ test('the list has the name of a host below localhost, and no URL for an Ingress
   const served = ingress({ rules: [rule('shop.localhost', '/'), rule('a.test', '/')] });
   const routes = await listRouteUrls(clientWith(served, ingress({}, {})), findAddress);
   expect(routes.map(({ url }) => url)).toEqual(['http://shop.localhost:8080', 'http://127.0.0.1:40000', undefined]);
+});
+
+test.each([
+  ['80=8080,443=8443', ['https://shop.localhost:8443/api', 'https://www.localtest.me:8443', undefined]],
+  ['80=80,443=443', ['https://shop.localhost/api', 'https://www.localtest.me', undefined]],
+  ['', [undefined, undefined, undefined]],
+])('with the ports "%s", the local hosts have the HTTPS URLs %j', async (hostPorts, expected) => {
+  const metadata = { ...controller.metadata, annotations: { 'coxswain.io/host-ports': hostPorts } };
+  const served = ingress({ rules: [rule('shop.localhost', '/api'), rule('*.localtest.me', '/'), rule('a.test', '/')] });
+  const routes = await listRouteUrls(clientWith({ ...controller, metadata }, served), findAddress);
+  expect(routes.map(({ httpsUrl }) => httpsUrl)).toEqual(expected);
 });

@@ -1,4 +1,6 @@
 /** Finds the URLs on the host of Ingresses and HTTPRoutes. */
+import { isLocalHost } from '../../api/local-hosts.ts';
+import { hostPortsAnnotation, isOfIngressController, parseHostPorts } from '../../api/published-ports.ts';
 import { isReadyEndpoint } from '../../api/service-backends.ts';
 import { advice, coxswain } from '../../base/advice.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -30,6 +32,8 @@ interface RouteReference {
 export interface RouteUrl extends Pick<WebRoute, 'kind' | 'name' | 'host'> {
   /** Undefined until a controller serves it. */
   readonly url: string | undefined;
+  /** Works in pods too. Only a local host of the built-in controller has one. */
+  readonly httpsUrl: string | undefined;
 }
 
 /** The built-in controller starts only for its first object. */
@@ -112,6 +116,15 @@ async function browserUrl(route: WebRoute, controller: Service, findAddress: Fin
   return numericUrl(route, controller, findAddress);
 }
 
+/** The built-in controller serves every Ingress with TLS, but a route only if its listener has that. */
+function sharedUrl(route: WebRoute, controller: Service): string | undefined {
+  const host = route.host.replace('*', 'www');
+  const port = route.kind === 'ingress' ? 443 : route.httpsPort;
+  if (port === undefined || !isLocalHost(host) || !isOfIngressController(controller)) return undefined;
+  const hostPort = parseHostPorts(controller.metadata.annotations?.[hostPortsAnnotation]).get(port);
+  return hostPort === undefined ? undefined : new URL(`https://${host}:${hostPort}`).origin + route.path;
+}
+
 /** Returns a URL for each host of all Ingresses and HTTPRoutes. */
 export async function listRouteUrls(client: Client, findAddress: FindAddress): Promise<readonly RouteUrl[]> {
   const routes = (await Promise.all(routeKinds.map((kind) => listWebRoutes(client, kind)))).flat();
@@ -121,7 +134,13 @@ export async function listRouteUrls(client: Client, findAddress: FindAddress): P
     routes.map(async (route) => {
       const controller = findController(route);
       const url = controller && (await browserUrl(route, controller, findAddress));
-      return { kind: route.kind, name: route.name, host: route.host, url };
+      return {
+        kind: route.kind,
+        name: route.name,
+        host: route.host,
+        url,
+        httpsUrl: controller && sharedUrl(route, controller),
+      };
     }),
   );
 }

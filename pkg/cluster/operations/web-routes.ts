@@ -24,6 +24,8 @@ export interface WebRoute {
   /** The controller's port, and its addresses. There are none until it has accepted the object. */
   readonly port: number;
   readonly addresses: readonly string[];
+  /** The port of a Gateway's listener that serves the host with TLS. */
+  readonly httpsPort?: number | undefined;
   readonly ingressClass?: string | undefined;
 }
 
@@ -127,9 +129,11 @@ function httpRouteRoutes(route: HttpRoute, allGateways: readonly Gateway[]): rea
       return commonHosts(route, listener).map((host): WebRoute => ({ ...entry, host }));
     });
   });
-  return [...Map.groupBy(routes, ({ host }) => host).values()].flatMap(
-    (ofHost) => ofHost.find(({ isTls }) => !isTls) ?? ofHost.slice(0, 1),
-  );
+  return [...Map.groupBy(routes, ({ host }) => host).values()].flatMap((ofHost) => {
+    const secure = ofHost.find(({ isTls }) => isTls);
+    const listed = ofHost.find(({ isTls }) => !isTls) ?? secure;
+    return listed === undefined ? [] : { ...listed, httpsPort: secure?.port };
+  });
 }
 
 /** A cluster may lack the Gateway API. */

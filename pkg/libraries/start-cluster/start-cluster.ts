@@ -12,6 +12,7 @@ import { ownInstallation } from '../../cluster/host/package-directory.ts';
 import { defaultStateDirectory } from '../../cluster/model/state/layout.ts';
 import { hasCluster } from '../../cluster/model/state/cluster-record.ts';
 import type { ClusterHost } from '../../cluster/drivers/backend.ts';
+import { installIngressCa } from '../../cluster/local-ca.ts';
 import { openBackend } from '../../cluster/drivers/drivers.ts';
 import { removeKubeconfig } from '../../cluster/host/removal.ts';
 import { methodsWithClusterErrors, withClusterErrors } from '../../base/library-errors.ts';
@@ -101,6 +102,7 @@ async function startAt({ stateDirectory, temporary }: ClusterPlace, options: Clu
     ...ownInstallation(),
     ...libraryOutput(stateDirectory, onProgress),
     backendOf: openBackend,
+    installIngressCa,
     env: process.env,
   };
   // The manual promises the usual port for a cluster that is not temporary.

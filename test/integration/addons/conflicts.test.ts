@@ -113,7 +113,6 @@ const ingressController: Component = (client, deps, signal) => {
       others: [source],
       proxy: { apply, check } as Proxy,
       events: recordersOf(client, deps)('ingress-controller'),
-      makeCertificate: () => Promise.resolve({ pem: '', hosts: [] }),
     },
   );
   return runServices([state, controller], signal);

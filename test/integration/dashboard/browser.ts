@@ -4,19 +4,18 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 
 const names = ['chromium-headless-shell', 'chromium', 'google-chrome'];
 
-function findChromium(): string {
+export function findChromium(): string | undefined {
   const given = process.env['CHROMIUM'];
   const directories = (process.env['PATH'] ?? '').split(path.delimiter);
-  const found =
-    given ?? names.flatMap((name) => directories.map((directory) => path.join(directory, name))).find(existsSync);
-  if (found === undefined) throw new Error('Chromium not found: run "make deps", or set CHROMIUM to its path');
-  return found;
+  return given ?? names.flatMap((name) => directories.map((directory) => path.join(directory, name))).find(existsSync);
 }
 
-export function openBrowser(): Promise<Browser> {
+export function openBrowser(variables: NodeJS.ProcessEnv = {}): Promise<Browser> {
+  const executablePath = findChromium();
+  if (executablePath === undefined) throw new Error('Chromium not found: run "make deps", or set CHROMIUM to its path');
   // Chromium cannot use its sandbox as root.
   const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  return chromium.launch({ executablePath: findChromium(), args });
+  return chromium.launch({ executablePath, args, env: { ...process.env, ...variables } });
 }
 
 /** Collects a page's exceptions and console errors, including violations of its content security policy. */

@@ -257,7 +257,6 @@ beforeAll(async () => {
       others: [source],
       proxy: new Proxy({ directory, ipv6: false, accessLog: false }, { ...deps, runtimeApi, checkConfig }),
       events: new EventRecorder(admin, { component: 'ingress-controller' }, deps),
-      makeCertificate: () => Promise.resolve({ pem: '', hosts: [] }),
     },
   );
   const manager = {

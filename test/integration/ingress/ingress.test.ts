@@ -146,7 +146,7 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     expect([secure.backend, secure.certificate]).toEqual(['web', 'shop-cert']);
     expect(secure.seen?.headers).toMatchObject({ 'x-forwarded-proto': 'https', 'x-forwarded-for': '127.0.0.1' });
     const other = await rig.send({ port: rig.https, tls: true, host: 'plain.example.com' });
-    expect([other.backend, other.certificate]).toEqual(['api', 'fallback']);
+    expect([other.backend, other.certificate]).toEqual(['api', 'coxswain-ingress']);
   });
 
   test('a client cannot spoof forwarding headers', async () => {

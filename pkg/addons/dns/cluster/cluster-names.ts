@@ -43,6 +43,8 @@ export interface ClusterNames {
   hasPod(namespace: string, address: string): boolean;
   /** Returns the internal addresses of a node. */
   nodeAddresses(name: string): readonly string[];
+  /** Returns the addresses at which pods reach a local host of an Ingress or a Gateway. */
+  localHostAddresses(name: string): readonly string[];
   /** Returns a token that is invalidated when the data for this key changes. */
   tokenOf(thing: 'namespace' | 'service' | 'address' | 'node', key: string): InvalidationToken;
 }

@@ -1,3 +1,4 @@
+import { localHostsService } from '../../../api/local-hosts.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted, linkSignal, type LinkedSignal } from '../../../base/signals.ts';
@@ -7,7 +8,7 @@ import { connectClient } from '../../../client/connect-client.ts';
 import { Informer, keepLabels } from '../../../client/informer.ts';
 import { inClusterConfig, loadKubeconfig, type ClientConfig } from '../../../client/kubeconfig.ts';
 import { endpointSlices, namespaces, nodes, pods, services } from '../../../client/resources.ts';
-import type { Node } from '../../../generated/types/core-v1.ts';
+import type { Node, Service } from '../../../generated/types/core-v1.ts';
 import type { ClusterSource } from '../corefile/kubernetes-options.ts';
 import { ClusterView } from './cluster-view.ts';
 
@@ -20,6 +21,11 @@ interface Running {
 
 export interface ClusterSourcesDependencies extends ClientDependencies {
   readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+/** One Service lists host names in an annotation. */
+function trimService(service: Service): Service {
+  return service.metadata.name === localHostsService.name ? service : keepLabels(service);
 }
 
 /**
@@ -73,7 +79,7 @@ export class ClusterSources {
         { transform: keepLabels, ...(namespaceLabels !== '' && { labelSelector: namespaceLabels }) },
         this.#deps,
       ),
-      services: new Informer(client, services, { transform: keepLabels, ...selected }, this.#deps),
+      services: new Informer(client, services, { transform: trimService, ...selected }, this.#deps),
       slices: watchEndpoints
         ? new Informer(client, endpointSlices, { transform: keepLabels, ...selected }, this.#deps)
         : undefined,

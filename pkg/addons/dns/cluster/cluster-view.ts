@@ -1,4 +1,5 @@
 import { canonicalIp } from '../../../api/addresses.ts';
+import { localHostsAnnotation, localHostsService } from '../../../api/local-hosts.ts';
 import { isHeadless, isReadyEndpoint } from '../../../api/service-backends.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Informer, InformerEvent } from '../../../client/informer.ts';
@@ -72,6 +73,14 @@ export class ClusterView implements ClusterNames {
   nodeAddresses(name: string): readonly string[] {
     const addresses = this.#nodes.get(name)?.status.addresses ?? [];
     return addresses.flatMap(({ type, address }) => (type === 'InternalIP' ? (canonicalIp(address) ?? []) : []));
+  }
+
+  localHostAddresses(name: string): readonly string[] {
+    const service = this.#informers.services.get(`${localHostsService.namespace}/${localHostsService.name}`);
+    if (service === undefined) return [];
+    const hosts = service.metadata.annotations?.[localHostsAnnotation]?.split(',') ?? [];
+    const isListed = hosts.some((host) => (host.startsWith('*.') ? name.endsWith(host.slice(1)) : name === host));
+    return isListed ? serviceAddresses(service) : [];
   }
 
   hasNamespace(namespace: string): boolean {

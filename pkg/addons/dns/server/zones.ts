@@ -12,7 +12,7 @@ import { Forwarder, type QueryUpstream } from '../plugins/forward.ts';
 import { hostsPlugin, HostsTable } from '../plugins/hosts.ts';
 import { ErrorLog, logPlugin } from '../plugins/log.ts';
 import { LoopCheck } from '../plugins/loop.ts';
-import { nodeNamesPlugin } from '../plugins/node-names.ts';
+import { ownNamesPlugin } from '../plugins/own-names.ts';
 import { chain, type Plugin } from '../plugins/plugin.ts';
 import { rewritePlugin } from '../plugins/rewrite.ts';
 import { Responder, type Zone } from './responder.ts';
@@ -107,10 +107,10 @@ export class Zones {
     if (check !== undefined) plugins.push(check.plugin);
     if (config.log !== undefined) plugins.push(logPlugin(config.log, clock, logger));
     if (config.rewrite.length > 0) plugins.push(rewritePlugin(config.rewrite));
-    // Before the cache, which may know that a new node's name did not exist. Entries of the plugin hosts come first.
+    // Before the cache, which may know that a new name did not exist. Entries of the plugin hosts come first.
     if (config.kubernetes !== undefined)
       plugins.push(
-        nodeNamesPlugin(deps.cluster(config.kubernetes.source), (query) => table?.answer(query) !== undefined),
+        ownNamesPlugin(deps.cluster(config.kubernetes.source), (query) => table?.answer(query) !== undefined),
       );
     if (config.cache !== undefined && cache !== undefined) plugins.push(cachePlugin(config.cache, clock, cache));
     if (config.hosts !== undefined && table !== undefined) {

@@ -76,6 +76,9 @@ export class TextCluster implements ClusterNames {
   nodeAddresses(): readonly string[] {
     return [];
   }
+  localHostAddresses(): readonly string[] {
+    return [];
+  }
   tokenOf(thing: string, key: string): InvalidationToken {
     return this.#tokens.get(`${thing}/${key}`);
   }

@@ -1,7 +1,9 @@
 import { createSecureContext } from 'node:tls';
+import { ingressCaSecret } from '../../../api/local-hosts.ts';
 import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
 import { parseCertificates } from '../../../base/crypto/parse-certificates.ts';
 import { attempt } from '../../../base/errors.ts';
+import type { KeyPair } from '../../../base/pki/pem-pair.ts';
 import { decodePem, pemText } from '../../../base/x509/pem.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -22,12 +24,23 @@ export function certificateOf(view: ClusterView, namespace: string, name: string
   return 'fault' in found ? { fault: `Secret ${namespace}/${name}: ${found.fault}` } : found;
 }
 
-function check({ data }: Secret): Resolved<string> {
+/** Returns the CA for the default certificate, if the cluster has a valid one. */
+export function ingressCa(view: ClusterView): KeyPair | undefined {
+  const { namespace, name } = ingressCaSecret;
+  const secret = view.secret(namespace, name);
+  return secret === undefined || 'fault' in certificateOf(view, namespace, name) ? undefined : keyPairIn(secret);
+}
+
+function keyPairIn({ data }: Secret): KeyPair {
   const decoded = (key: string): string =>
     Buffer.from(data?.[key] ?? '', 'base64')
       .toString('utf8')
       .trim();
-  const [cert, key] = [decoded('tls.crt'), decoded('tls.key')];
+  return { certPem: decoded('tls.crt'), keyPem: decoded('tls.key') };
+}
+
+function check(secret: Secret): Resolved<string> {
+  const { certPem: cert, keyPem: key } = keyPairIn(secret);
   const fault = keyPairErrors(cert, key)[0] ?? openSslFault(cert, key);
   return fault === undefined ? { value: `${cert}\n${key}\n` } : { fault };
 }

@@ -1,6 +1,7 @@
 import type { ConfigMap } from '../../../generated/types/core-v1.ts';
 import { authoritiesIn, type Resolved } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Certificate } from '../model.ts';
 
 /** The ConfigMap key that holds the CA bundle. */
 export const caBundleKey = 'ca.crt';
@@ -8,6 +9,8 @@ export const caBundleKey = 'ca.crt';
 export interface GatewayView extends ClusterView {
   /** Returns only ConfigMaps with a `ca.crt` key, trimmed to that key. */
   configMap(namespace: string, name: string): ConfigMap | undefined;
+  /** For an HTTPS listener without a `tls` section. */
+  readonly defaultCertificate: Certificate;
 }
 
 /** Returns the CA certificates in a ConfigMap's `ca.crt`. */

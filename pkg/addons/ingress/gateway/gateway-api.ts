@@ -7,6 +7,7 @@ import type { ConfigMap, Service } from '../../../generated/types/core-v1.ts';
 import type { Closures } from '../closures.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { trimObject } from '../cluster/trim-object.ts';
+import type { Certificate } from '../model.ts';
 import type { RoutePlan, RouteSource, Watch } from '../route-source.ts';
 import { caBundleKey } from './ca-bundles.ts';
 import type { ServiceOptions } from './gateway-services.ts';
@@ -67,10 +68,15 @@ export class GatewayApi implements RouteSource {
     ];
   }
 
-  planner(cluster: ClusterView, services: readonly Service[]): (closures: Closures) => RoutePlan {
+  planner(
+    cluster: ClusterView,
+    services: readonly Service[],
+    defaultCertificate: Certificate,
+  ): (closures: Closures) => RoutePlan {
     const { classes, httpRoutes: http, grpcRoutes: grpc, grants, tlsPolicies } = this.#objects;
     const view = {
       ...cluster,
+      defaultCertificate,
       configMap: (namespace: string, name: string) => this.#configMaps.get(`${namespace}/${name}`),
     };
     const objects = {

@@ -156,18 +156,22 @@ function kindsOf({ allowedRoutes, protocol }: Listener): {
 function readCertificates(
   { metadata }: Gateway,
   listener: Listener,
-  view: ClusterView,
+  view: GatewayView,
   grants: readonly ReferenceGrant[],
 ): { readonly certificates: readonly Certificate[]; readonly fault?: Finding } {
   if (!terminatesTls(listener)) return { certificates: [] };
   const { tls, hostname } = listener;
+  if (tls === undefined) {
+    const { pem } = view.defaultCertificate;
+    return { certificates: [hostname === undefined ? view.defaultCertificate : { pem, hosts: [hostname] }] };
+  }
   const { namespace = '' } = metadata;
   const certificates: Certificate[] = [];
   const reject = (reason: string, message: string): { certificates: readonly Certificate[]; fault: Finding } => ({
     certificates: [],
     fault: { type: 'ResolvedRefs', status: false, reason, message },
   });
-  for (const { group = '', kind = 'Secret', name, ...ref } of tls?.certificateRefs ?? []) {
+  for (const { group = '', kind = 'Secret', name, ...ref } of tls.certificateRefs ?? []) {
     const to = { kind: 'Secret', namespace: ref.namespace ?? namespace, name } as const;
     if (group !== '' || kind !== 'Secret')
       return reject('InvalidCertificateRef', `${group}/${kind} ${name} is not a Secret`);

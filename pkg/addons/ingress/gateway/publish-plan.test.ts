@@ -18,10 +18,7 @@ test('disabling the Gateway API deletes the Services of Gateways, and no others'
     server.seed(services, { metadata: { namespace: 'kube-system', ...metadata }, spec: {} } as never);
   const source = withoutGateways(new MemoryTransport(server).client(deps));
   await source
-    .planner(
-      {} as ClusterView,
-      server.all(services),
-    )(new Map())
+    .planner({} as ClusterView, server.all(services), { pem: '', hosts: [] })(new Map())
     .publish(new AbortController().signal);
   expect(server.all(services).map(({ metadata }) => metadata.name)).toEqual(['ingress']);
 });

@@ -38,7 +38,10 @@ function certificateLines(
     return `${config.addContents('pem', pem)} ${options}${[...hosts, ...excluded.map((name) => `!${name}`)].join(' ')}\n`;
   };
   return [
-    ...certificates.flatMap(({ pem, hosts }) => {
+    // HAProxy falls back to the first line. Without a filter, that would also claim the names in its certificate.
+    ...certificates.filter(({ isDefault }) => isDefault).map(({ pem }) => line(pem, ['default.invalid'])),
+    ...certificates.flatMap(({ pem, hosts, isDefault }) => {
+      if (isDefault) return [];
       const others = hosts.filter((host) => !optionsByHost.has(host));
       return others.length === 0 && hosts.length > 0 ? [] : [line(pem, others)];
     }),

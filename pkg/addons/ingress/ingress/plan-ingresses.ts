@@ -107,7 +107,7 @@ function certificatesOf(ingress: Ingress, { view, report }: RuleContext): readon
     if (!secretName) return [];
     const certificate = certificateOf(view, ingress.metadata.namespace ?? '', secretName);
     if ('value' in certificate) return [{ pem: certificate.value, hosts }];
-    const message = `${certificate.fault}; clients get a self-signed certificate`;
+    const message = `${certificate.fault}; clients get the default certificate`;
     report({ ingress }, { reason: 'InvalidCertificate', message });
     return [];
   });

@@ -135,10 +135,6 @@ export class EdgeRig {
           { ...this.#deps, runtimeApi: callRuntimeApi, checkConfig: checkWithHaproxy },
         ),
         events: new EventRecorder(this.#client, { component: 'ingress-controller' }, this.#deps),
-        makeCertificate: async () => {
-          const { cert, key } = await createSelfSigned('fallback', this.clock.nowMs());
-          return { pem: cert + key, hosts: [] };
-        },
       },
     );
     this.#running = Promise.all([state.run(this.#stop.signal), controller.run(this.#stop.signal)]);

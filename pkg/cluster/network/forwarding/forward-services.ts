@@ -4,7 +4,7 @@ import { Server } from 'node:net';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import { formatHostPorts, gatewayNamespaceLabel, hostPortsAnnotation } from '../../../api/published-ports.ts';
+import { formatHostPorts, hostPortsAnnotation, isOfIngressController } from '../../../api/published-ports.ts';
 import { sleep } from '../../../base/clock.ts';
 import { attempt } from '../../../base/errors.ts';
 import { watchPath } from '../../../base/files/watch-path.ts';
@@ -74,10 +74,6 @@ const lookAgainMs = 500;
 /** How soon a mapping of a port below 1024 takes effect after the user has allowed such ports. */
 const privilegedRetryMs = 2_000;
 const serviceLabel = 'kubernetes.io/service-name';
-
-function isOfIngressController(service: Service): boolean {
-  return keyOf(service) === ingressService || service.metadata.labels?.[gatewayNamespaceLabel] !== undefined;
-}
 
 /** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
 function servedBy({ metadata, endpoints }: EndpointSlice): readonly string[] {

@@ -25,11 +25,12 @@ const addOnWorkloads = [
   `${collections.deployments}local-path-storage/local-path-provisioner`,
 ];
 
-/** The objects that an upgrade overwrites, apart from the workloads and those with a mark. */
+/** The objects that an upgrade writes, apart from the workloads and those with a mark. */
 const upgradedKeys = [
   /^(cluster)?role(binding)?s\/(kube-\w+\/)?(coxswain:|kubeadm:|system:(coredns|node-network)$)/,
   /^(cluster)?role(binding)?s\/(local-path-storage\/)?local-path-provisioner-/,
   /^configmaps\/kube-system\/(kubeadm-config|kubelet-config|node-network|kindnet|address-announcer)$/,
+  /^secrets\/kube-system\/ingress-ca$/,
 ];
 
 function templateImage(workload: StoreEntry | undefined): string {

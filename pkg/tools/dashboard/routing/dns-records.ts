@@ -27,6 +27,7 @@ function namesOf(cluster: ClusterState): ClusterNames {
     endpointsAt: (address) => endpoints.filter((row) => row.address === address),
     hasPod: () => false,
     nodeAddresses: () => [],
+    localHostAddresses: () => [],
     tokenOf: () => ({ valid: true }),
   };
 }
