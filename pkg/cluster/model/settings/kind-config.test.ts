@@ -92,6 +92,30 @@ test('a gate whose feature the default version always has is left out, unless th
   expect(kind(gates, 'kindest/node:v1.34.0').spec.featureGates).toHaveProperty('DynamicResourceAllocation', true);
 });
 
+test('such a gate is also left out of the flags and the configuration files of components', () => {
+  const text = patches(
+    '{kind: ClusterConfiguration, scheduler: {extraArgs: {feature-gates: "SidecarContainers=true"}}}',
+    '{kind: InitConfiguration, nodeRegistration: {kubeletExtraArgs: {feature-gates: "ImageVolume=true, SidecarContainers=true"}}}',
+    '{kind: KubeletConfiguration, maxPods: 9, featureGates: {SidecarContainers: true, ImageVolume: true}}',
+  );
+  const { spec, warnings } = kind(text);
+  expect(spec.extraArgs).toEqual([
+    { component: 'kubelet', node: 'm-k8s', name: 'feature-gates', value: 'ImageVolume=true' },
+  ]);
+  expect(spec.kubeadmPatches?.map(({ fields }) => fields)).toEqual([
+    { maxPods: 9, featureGates: { ImageVolume: true } },
+  ]);
+  expect(warnings).toEqual([expect.stringContaining('SidecarContainers is not needed')]);
+  expect(kind(text, 'kindest/node:v1.34.0').spec.extraArgs).toHaveLength(2);
+});
+
+test('a flag that turns such a gate off stays, so that it is rejected', () => {
+  const text = patches(
+    '{kind: ClusterConfiguration, scheduler: {extraArgs: {feature-gates: "SidecarContainers=false"}}}',
+  );
+  expect(kind(text).spec.extraArgs).toMatchObject([{ value: 'SidecarContainers=false' }]);
+});
+
 test('a JSON patch replaces a field', () => {
   const { spec } = kind(jsonPatch('{op: replace, path: /networking/serviceSubnet, value: 10.2.0.0/16}'));
   expect(spec.serviceCidr).toBe('10.2.0.0/16');

@@ -1,14 +1,8 @@
 /** Translates kind's v1alpha4 configuration, as `kind-file.ts` has decoded it. An unsupported field is an error. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { fixedGates } from '../../../api/features/fixed-gates.ts';
-import { gateStateIn, isOnByDefault } from '../../../api/features/gate.ts';
 import type { JsonValue } from '../../../base/json.ts';
-import {
-  kubernetesVersions,
-  newestKubernetesVersion,
-  type KubernetesVersion,
-} from '../../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { OptionError } from '../../../base/option-error.ts';
 import { isIpv6, parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
@@ -17,7 +11,8 @@ import { type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
 import { applyContainerdPatches } from './kind-containerd.ts';
-import { reject, Translation, unsupported, type KindNode } from './kind-translation.ts';
+import { withoutGraduatedGates } from './kind-gates.ts';
+import { reject, Translation, unlessEmpty, unsupported, type KindNode } from './kind-translation.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
 import { versionOfImage } from './kind-image-version.ts';
 
@@ -192,25 +187,6 @@ function requestedVersion(
   return image ? withSource('--image', () => versionOfImage(image)) : versionOfNodes(nodes);
 }
 
-/** Whether the newest version has removed the gate, and always has its feature. */
-function isGraduated(gate: string): boolean {
-  const history = fixedGates.get(gate) ?? {};
-  const lastState = kubernetesVersions.map((version) => gateStateIn(history, version)).findLast(Boolean);
-  return gateStateIn(history, newestKubernetesVersion) === undefined && isOnByDefault(lastState);
-}
-
-/** A file without an image was written for the default version of its time. */
-function featureGatesOf(cluster: Fields, isAnyVersion: boolean, result: Translation): ClusterSpec['featureGates'] {
-  const gates = Object.entries(cluster.switches('featureGates') ?? {}).filter(([gate, isOn]) => {
-    if (!isAnyVersion || !isOn || !isGraduated(gate)) return true;
-    result.warnings.push(`featureGates.${gate} is not needed: Kubernetes has removed the gate, and has the feature`);
-    return false;
-  });
-  return gates.length === 0 ? undefined : Object.fromEntries(gates);
-}
-
-const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length === 0 ? undefined : list);
-
 export function kindConfig(document: JsonValue | undefined, directory: string, options: KindOptions): ClusterConfig {
   const cluster = new Fields(document, 'any');
   cluster.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
@@ -227,13 +203,14 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   for (const node of nodes) applyNode(node, result);
   applyMounts(nodes, directory, result);
   const workers = nodes.filter(({ name }) => name.startsWith('w')).length;
-  const spec: ClusterSpec = {
+  const featureGates = cluster.switches('featureGates') ?? {};
+  const requested: ClusterSpec = {
     ...networking,
     ...result.ranges,
     kubernetesVersion,
     controlPlanes: nodes.length - workers,
     workers,
-    featureGates: featureGatesOf(cluster, kubernetesVersion === undefined && options.hasVersion !== true, result),
+    featureGates: Object.keys(featureGates).length === 0 ? undefined : featureGates,
     disable: unlessEmpty([...new Set(result.disable)]),
     extraArgs: unlessEmpty(result.extraArgs),
     extraVolumes: unlessEmpty(result.extraVolumes),
@@ -242,6 +219,8 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
     mounts: unlessEmpty(result.mounts),
     mirrors: unlessEmpty(result.mirrors),
   };
+  const hasVersion = kubernetesVersion !== undefined || options.hasVersion === true;
+  const spec = hasVersion ? requested : withoutGraduatedGates(requested, result);
   return {
     name: cluster.string('name'),
     spec: isRestored ? besideSavedCluster(spec) : spec,

@@ -14,6 +14,8 @@ export interface KindNode {
 
 const isEmpty = (value: JsonValue): boolean => typeof value === 'object' && Object.keys(value ?? {}).length === 0;
 
+export const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length === 0 ? undefined : list);
+
 /** Collects the settings that several parts of a kind file add to. */
 export class Translation {
   /** The parts that have no effect in kind either, that only tune, or whose result the cluster has anyway. */
