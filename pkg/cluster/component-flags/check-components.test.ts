@@ -94,3 +94,11 @@ describe('a gate that is not implemented', () => {
     expect(checkRequestedComponents({ featureGates })).toEqual([expect.stringContaining('EventedPLEG')]);
   });
 });
+
+test('the fix for a removed API is a flag that the command has', () => {
+  const extraArgs = [
+    { component: 'kube-apiserver', name: 'runtime-config', value: 'resource.k8s.io/v1beta1=true' },
+  ] as const;
+  expect(() => checkRequestedComponents({ extraArgs })).toThrow('with --kubernetes-version=1.37');
+  expect(() => checkRequestedComponents({ extraArgs, kindName: 'kind' })).toThrow('with --image=kindest/node:v1.37.0');
+});

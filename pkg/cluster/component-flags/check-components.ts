@@ -6,6 +6,7 @@ import { type JsonObject, objectOrEmpty } from '../../base/json.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../base/options.ts';
 import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
+import { imageOfVersion } from '../model/settings/kind-image-version.ts';
 import { withSource } from '../model/settings/spec-values.ts';
 import { type ComponentArg, componentNames, type ComponentName } from '../model/config/component-settings.ts';
 import { sharedDiskSettings } from '../model/config/shared-disk.ts';
@@ -161,7 +162,8 @@ function checkGateSupport(spec: ClusterSpec, version: KubernetesVersion): void {
 export function checkRequestedComponents(spec: ClusterSpec): readonly string[] {
   if (spec.kubernetesVersion === undefined) {
     const check = (kubernetesVersion: KubernetesVersion): unknown => checkComponents({ ...spec, kubernetesVersion });
-    const selection = (version: KubernetesVersion): string => `--kubernetes-version=${version}`;
+    const selection = (version: KubernetesVersion): string =>
+      spec.kindName === undefined ? `--kubernetes-version=${version}` : `--image=${imageOfVersion(version)}`;
     rejectRemovedSettings({ flags: spec.extraArgs ?? [], check, selection }, defaultKubernetesVersion);
   }
   const warnings = checkComponents(spec);

@@ -21,11 +21,15 @@ function imageMinorVersion(image: string): string | undefined {
   return taggedMinor ?? Object.keys(digestsByMinor).find((minor) => digestsByMinor[minor]?.includes(digest));
 }
 
+export function imageOfVersion(version: KubernetesVersion): string {
+  return `kindest/node:${gitVersionOf(version)}`;
+}
+
 /** Returns the Kubernetes version of one of kind's node images, from any registry. Throws for every other image. */
 export function versionOfImage(image: string): KubernetesVersion {
   const minor = imageMinorVersion(image);
   const version = minor === undefined ? undefined : requireKubernetesVersion(`1.${minor}`);
-  const example = `kindest/node:${gitVersionOf(version ?? newestKubernetesVersion)}`;
+  const example = imageOfVersion(version ?? newestKubernetesVersion);
   if (!/(^|\/)kindest\/node([:@]|$)/.test(image)) {
     throw new OptionError(`nodes cannot run the custom image ${image}; to select a version, use ${example}`);
   }
