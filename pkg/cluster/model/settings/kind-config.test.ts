@@ -232,6 +232,14 @@ test.each(['policy.yaml', '/dev/no-such-device'])('the missing mount %s is not c
   expect(() => kind(`nodes: [{extraMounts: [{hostPath: ${hostPath}, containerPath: /a}]}]`)).toThrow('does not exist');
 });
 
+test.each(['D:\\shop\\data', 'd:/shop', '.\\data', '\\\\server\\share'])(
+  '%s is not created on other hosts',
+  (hostPath) => {
+    const text = `nodes: [{extraMounts: [{hostPath: '${hostPath}', containerPath: /a}]}]`;
+    expect(() => kind(text)).toThrow(`"${hostPath}" is a Windows path`);
+  },
+);
+
 test('another address of the API server gets a port mapping and a place in the certificate', () => {
   const { spec, warnings } = kind('networking: {apiServerAddress: 0.0.0.0, apiServerPort: 7443}');
   expect([spec.apiPort, warnings]).toEqual([undefined, []]);

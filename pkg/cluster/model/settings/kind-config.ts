@@ -20,6 +20,12 @@ import { versionOfImage } from './kind-image-version.ts';
 const isNewDirectory = (file: string): boolean =>
   !existsSync(file) && path.extname(file) === '' && !/^\/(dev|proc|sys|run|var\/run|lib|usr|etc|boot)(\/|$)/.test(file);
 
+/** Elsewhere, the path would be that of a new, empty directory below the working directory. */
+function rejectWindowsPath(hostPath: string): void {
+  if (process.platform === 'win32' || !/^([A-Za-z]:[\\/]|\.{0,2}\\)/.test(hostPath)) return;
+  throw new OptionError(`"${hostPath}" is a Windows path; change hostPath to a path of this host`);
+}
+
 /** kind files move these out of a node's container for speed. A copy of the cluster could not share them. */
 const tunedDirectories = ['/var/lib/containerd', '/var/lib/etcd'];
 /** A script would miss their files on the host. */
@@ -46,6 +52,7 @@ function mountOf(mount: Fields, directory: string, result: Translation): HostMou
     return undefined;
   }
   if (nodeDirectories.includes(nodePathOf(nodePath))) throw unsupported(`a mount at ${nodePath}`, inStateDirectory);
+  rejectWindowsPath(given);
   const [hostPath, readOnly] = [hostPathOf(given, directory), mount.boolean('readOnly') ?? false];
   if (!isNewDirectory(hostPath)) {
     return { ...hostMount({ hostPath: given, nodePath, readOnly }, directory), ...propagation };
