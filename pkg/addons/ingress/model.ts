@@ -90,6 +90,7 @@ export interface Match {
     /** Applies to regular expressions. */
     readonly ignoreCase?: boolean;
   };
+  readonly scheme?: 'http' | 'https';
   readonly method?: string;
   readonly headers?: readonly ValueMatch[];
   readonly query?: readonly ValueMatch[];

@@ -56,6 +56,17 @@ test.each([
   expect(published).toEqual([`kube-system/ingress:${port}`]);
 });
 
+test.each([
+  ['websecure', [], '443 https://a.test'],
+  ['web', [{ hosts: ['a.test'] }], '80 http://a.test'],
+])('an Ingress for the entry point %s of Traefik is reached at that port', async (entryPoint, tls, port) => {
+  const routed = ingress({ ingressClassName: 'traefik', rules: [rule('a.test', '/')], tls });
+  const annotations = { 'traefik.ingress.kubernetes.io/router.entrypoints': entryPoint };
+  const client = clientWith({ ...routed, metadata: { ...routed.metadata, annotations } });
+  await resolveUrl(client, 'ingress/web', findAddress);
+  expect(published).toEqual([`kube-system/ingress:${port}`]);
+});
+
 test('a reference selects a namespace and a host', async () => {
   const client = clientWith(ingress({ rules: [rule('a.test', '/'), rule('b.test', '/')] }));
   await resolveUrl(client, 'ingress/default/web:b.test', findAddress);

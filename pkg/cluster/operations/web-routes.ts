@@ -1,5 +1,6 @@
 /** Reads at which hosts and paths Ingresses and HTTPRoutes respond, whichever controller serves them. */
 import { appLabel, requestedClass } from '../../api/ingress-classes.ts';
+import { traefikScheme } from '../../api/traefik-annotations.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { keyOf, type ApiObject, type Resource } from '../../client/resource.ts';
@@ -80,8 +81,10 @@ function ingressRoutes(ingress: Ingress): readonly WebRoute[] {
   const tlsHosts = (spec.tls ?? []).flatMap(({ hosts = [] }) => hosts);
   const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
   const forcesTls = metadata.annotations?.[forcesTlsAnnotation] === 'true';
+  const onlyScheme = requestedClass(ingress) === 'traefik' ? traefikScheme(ingress) : undefined;
   return [...Map.groupBy(rules, ({ host = '' }) => host)].map(([host, hostRules]) => {
-    const isTls = forcesTls || tlsHosts.some((pattern) => coversHost(pattern, host));
+    const hasTls = forcesTls || tlsHosts.some((pattern) => coversHost(pattern, host));
+    const isTls = onlyScheme === undefined ? hasTls : onlyScheme === 'https';
     const paths = hostRules.flatMap(({ http }) => http?.paths ?? []).map(({ path = '' }) => path);
     return {
       kind: 'ingress',

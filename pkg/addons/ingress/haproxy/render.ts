@@ -273,9 +273,11 @@ function choiceRule(group: string, choice: number, { match, targets }: Choice): 
 }
 
 /** Returns anonymous ACL expressions, without the surrounding braces. */
-function conditionsOf({ path, method, headers = [], query = [], cookies = [] }: Partial<Match>): readonly string[] {
+function conditionsOf(match: Partial<Match>): readonly string[] {
+  const { path, scheme, method, headers = [], query = [], cookies = [] } = match;
   return [
     ...(path === undefined ? [] : [pathCondition(path)]),
+    ...(scheme === undefined ? [] : [`var(txn.scheme) -m str ${scheme}`]),
     ...(method === undefined ? [] : [`method ${word(method)}`]),
     ...headers.map((row) => valueCondition(`req.fhdr(${argument(row.name)})`, row)),
     ...query.map((row) => valueCondition(`url_param(${argument(row.name)}),url_dec(1)`, row)),

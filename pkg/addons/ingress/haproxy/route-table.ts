@@ -102,8 +102,8 @@ function coversPath({ path: outer }: Match, { path: inner }: Match): boolean {
   return prefixKey(inner).startsWith(prefixKey(outer));
 }
 
-function isUnconditional({ method, headers = [], query = [], cookies = [] }: Match): boolean {
-  return method === undefined && headers.length + query.length + cookies.length === 0;
+function isUnconditional({ scheme, method, headers = [], query = [], cookies = [] }: Match): boolean {
+  return scheme === undefined && method === undefined && headers.length + query.length + cookies.length === 0;
 }
 
 function distinctPaths(routes: readonly Route[]): readonly Match[] {

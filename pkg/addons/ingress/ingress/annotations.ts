@@ -64,7 +64,7 @@ const nginxBodyBytes = 1024 ** 2;
 const nginxResponseHeaderBytes = 4096;
 const traefikMiddlewares = 'traefik.ingress.kubernetes.io/router.middlewares';
 const otherControllers = /^(?:ingress\.kubernetes\.io|nginx\.org|konghq\.com|haproxy\.org|traefik\.[\w.]+)\//;
-/** Traefik's names for the ports, and its switch for TLS. Both ports serve every host here. */
+/** These are applied, or reported by traefik.ts. */
 const traefikPorts = /\/router\.(?:entrypoints|tls)$/;
 
 /** Ingress objects are immutable in the cache, so each is read once. */
@@ -151,7 +151,7 @@ function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSett
 
 function otherControllerWarnings({ metadata: { annotations = {} } }: Ingress): readonly string[] {
   return Object.keys(annotations)
-    .filter((name) => otherControllers.test(name) && !traefikPorts.test(name))
+    .filter((name) => otherControllers.test(name) && !traefikPorts.test(name) && annotations[name] !== '')
     .map((name) => `annotation ${name} is ignored: it is for another controller; use the prefix ${annotationPrefix}`);
 }
 

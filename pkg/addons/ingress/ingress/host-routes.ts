@@ -2,7 +2,7 @@
 import type { Action, Match, Route, Template } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 import { canarySplits, type Split } from './canaries.ts';
-import { isRegexRule, pathMatch, patternRanking, type IngressPath } from './locations.ts';
+import { isRegexRule, pathMatch, patternRanking, ruleScheme, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
 import { absoluteUrl } from './templates.ts';
 
@@ -64,13 +64,18 @@ function snippetRoutes(hostname: string, { snippetOwner }: RuleContext): readonl
 const isCanary = ({ ingress }: IngressPath): boolean => readAnnotations(ingress).canary !== undefined;
 const isSamePath = (a: IngressPath, b: IngressPath): boolean => a.path === b.path && a.isDefault === b.isDefault;
 
+function sharesScheme(a: IngressPath, b: IngressPath): boolean {
+  const schemes = [a, b].map(ruleScheme);
+  return !(schemes.includes('http') && schemes.includes('https'));
+}
+
 /** ingress-nginx's admission webhook rejects the later of two Ingresses with the same host and path. */
 function reportDuplicates(hostname: string, rules: readonly IngressPath[], { report }: RuleContext): void {
-  const owners = new Map<string, IngressPath['ingress']>();
-  for (const rule of rules.filter(({ isDefault }) => !isDefault)) {
-    const key = `${rule.pathType} ${rule.path}`;
-    const owner = owners.get(key) ?? rule.ingress;
-    owners.set(key, owner);
+  const pathKey = ({ pathType, path }: IngressPath): string => `${pathType} ${path}`;
+  const pathRules = rules.filter(({ isDefault }) => !isDefault);
+  const rulesByPath = Map.groupBy(pathRules, pathKey);
+  for (const rule of pathRules) {
+    const owner = (rulesByPath.get(pathKey(rule))?.find((other) => sharesScheme(other, rule)) ?? rule).ingress;
     if (owner === rule.ingress) continue;
     const { namespace, name } = owner.metadata;
     const message = `Ingress ${namespace}/${name} also has ${hostname}${rule.path}, and gets its requests`;
@@ -102,9 +107,10 @@ export function hostRoutes(
       return [];
     }
     const canary = canaries.find((row) => isSamePath(row, rule));
+    const scheme = ruleScheme(rule);
     return splitsOf(rule, canary, context).map(({ conditions, targets }) => ({
       hostname,
-      match: { path, ...conditions },
+      match: { path, ...(scheme !== undefined && { scheme }), ...conditions },
       targets,
       ...(isRegexHost && { precedence: rank(rule) }),
     }));

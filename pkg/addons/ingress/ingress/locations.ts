@@ -1,5 +1,6 @@
 /** Turns the rules of Ingresses into matches. As in ingress-nginx, one rule can change how its whole host matches. */
 import { needsRegex } from '../../../api/ingress-annotations.ts';
+import { traefikScheme } from '../../../api/traefik-annotations.ts';
 import type { Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
 import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Match, RuleVariable } from '../model.ts';
@@ -12,6 +13,8 @@ export interface IngressPath {
   readonly pathType: string;
   readonly backend: IngressBackend;
   readonly isDefault: boolean;
+  /** Whether the defaults of Traefik apply. */
+  readonly isTraefik: boolean;
 }
 
 export function ruleHosts({ spec }: Ingress): readonly string[] {
@@ -30,7 +33,11 @@ export function aliasesByHost(ingresses: readonly Ingress[]): ReadonlyMap<string
 }
 
 /** Returns the rules of an Ingress, and its default backend. */
-export function rulesOf(ingress: Ingress, aliases: ReadonlyMap<string, readonly string[]>): readonly IngressPath[] {
+export function rulesOf(
+  ingress: Ingress,
+  aliases: ReadonlyMap<string, readonly string[]>,
+  isTraefik: boolean,
+): readonly IngressPath[] {
   const { isNginx } = readAnnotations(ingress);
   const { rules = [], defaultBackend } = ingress.spec;
   const namesOf = (host: string): readonly string[] => [host, ...(aliases.get(host) ?? [])];
@@ -45,9 +52,14 @@ export function rulesOf(ingress: Ingress, aliases: ReadonlyMap<string, readonly 
     defaultBackend === undefined ? [] : [{ ingress, hostname, path: '/', pathType: 'Prefix', backend: defaultBackend }],
   );
   return [
-    ...pathRules.map((rule) => ({ ...rule, isDefault: false })),
-    ...defaultRules.map((rule) => ({ ...rule, isDefault: true })),
+    ...pathRules.map((rule) => ({ ...rule, isDefault: false, isTraefik })),
+    ...defaultRules.map((rule) => ({ ...rule, isDefault: true, isTraefik })),
   ];
+}
+
+/** Returns undefined if a rule applies both with and without TLS. */
+export function ruleScheme({ ingress, isTraefik }: IngressPath): Match['scheme'] {
+  return isTraefik ? traefikScheme(ingress) : undefined;
 }
 
 export function ruleVariables({ ingress, backend: { service } }: IngressPath): Readonly<Record<RuleVariable, string>> {
@@ -77,8 +89,8 @@ export function pathMatch(rule: IngressPath, isRegexHost: boolean): Match['path'
   }
   const value = encoded(rule.path);
   if (rule.pathType === 'Exact') return { kind: 'exact', value };
-  const isText = rule.pathType === 'ImplementationSpecific' && readAnnotations(rule.ingress).isNginx;
-  return { kind: isText ? 'start' : 'prefix', value };
+  const isNginxText = rule.pathType === 'ImplementationSpecific' && readAnnotations(rule.ingress).isNginx;
+  return { kind: isNginxText || rule.isTraefik ? 'start' : 'prefix', value };
 }
 
 /** Returns a function that ranks the patterns of a host: the longest first, and then in reverse alphabetical order. */

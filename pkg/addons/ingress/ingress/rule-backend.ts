@@ -97,8 +97,9 @@ function ruleDescription(rule: IngressPath, { snippetOwner }: RuleContext): read
 
 function httpsRedirect(rule: IngressPath, checks: Checks, context: RuleContext): readonly Action[] {
   const { redirectToHttps, passesTlsThrough, keepsTrailingSlash } = readAnnotations(rule.ingress);
-  const hasTls = passesTlsThrough || checks.connection.length > 0 || context.hasCertificate(rule);
-  if (isAcmeChallenge(rule.path) || !(redirectToHttps ?? hasTls)) return [];
+  const needsTls = passesTlsThrough || checks.connection.length > 0;
+  const redirectsByDefault = needsTls || (!rule.isTraefik && context.hasCertificate(rule));
+  if (isAcmeChallenge(rule.path) || !(redirectToHttps ?? redirectsByDefault)) return [];
   return [{ kind: 'require-https', ports: context.httpsPorts, keepsTrailingSlash }];
 }
 
