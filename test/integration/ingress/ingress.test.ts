@@ -3,7 +3,7 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
 import { ingressClasses, ingresses, services } from '../../../pkg/client/resources.ts';
-import { ingressControllerName } from '../../../pkg/api/ingress-classes.ts';
+import { appLabel, ingressControllerName } from '../../../pkg/api/ingress-classes.ts';
 import { EdgeRig, type EdgeResponse, type EdgeRequest } from '../../../pkg/addons/ingress/testing/edge-rig.ts';
 
 let rig: EdgeRig;
@@ -182,8 +182,10 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     await served('/', 'web /', 'legacy.test');
     await rig.until('both have an address', () => address('field') !== undefined && address('legacy') !== undefined);
 
+    const labels = { [appLabel]: 'ingress-nginx' };
+    const spec = { controller: 'k8s.io/ingress-nginx' };
     const install = (name: string): unknown =>
-      rig.server.seed(ingressClasses, { metadata: { name }, spec: { controller: 'k8s.io/ingress-nginx' } } as never);
+      rig.server.seed(ingressClasses, { metadata: { name, labels }, spec } as never);
     install('public');
     await served('/', '404', 'legacy.test');
     expect(await route('/', 'field.test')).toBe('web /');
