@@ -195,6 +195,16 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     expect(rig.events).toEqual([]);
   });
 
+  test('with the class nginx, a host without paths has the annotations, and no rules of other hosts', async () => {
+    const spec = (...rules: readonly object[]): object => ({ ingressClassName: 'nginx', rules });
+    const annotations = { 'permanent-redirect': 'https://new.test/' };
+    ingress({ name: 'moved', annotations, spec: spec({ host: 'old.test' }) });
+    ingress({ name: 'shop', spec: spec({ host: 'bare.test' }, rule(undefined, row('/', 'web'))) });
+    await served('/', 'web /');
+    expect(await route('/', 'bare.test')).toBe('404');
+    expect((await get('/a', 'old.test')).headers.location).toBe('https://new.test/');
+  });
+
   test('an Ingress that changes to a missing class gets an event', async () => {
     ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
     await rig.until('an address', () => rig.object(ingresses, 'shop', 'shop')?.status.loadBalancer !== undefined);

@@ -3,7 +3,7 @@ import type { Action, Match, Route, Template } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 import { canarySplits, type Split } from './canaries.ts';
 import { isRegexRule, pathMatch, patternRanking, ruleScheme, type IngressPath } from './locations.ts';
-import { ruleBackend, type RuleContext } from './rule-backend.ts';
+import { notFound, ruleBackend, type RuleContext } from './rule-backend.ts';
 import { absoluteUrl } from './templates.ts';
 
 /** A route whose place among equal matches is still open. */
@@ -44,8 +44,7 @@ function slashRoutes(hostname: string, rules: readonly IngressPath[]): readonly 
 /** In ingress-nginx, a request that matches no path of its host does not go on to the rules of less specific hosts. */
 function notFoundRoutes(hostname: string, rules: readonly IngressPath[]): readonly UnorderedRoute[] {
   if (hostname === '' || !rules.every(({ ingress }) => readAnnotations(ingress).isNginx)) return [];
-  const action: Action = { kind: 'answer', status: 404, text: '404 page not found' };
-  return [respondingRoute(hostname, { kind: 'prefix', value: '/' }, action)];
+  return [respondingRoute(hostname, { kind: 'prefix', value: '/' }, notFound)];
 }
 
 /** In nginx, an exact location wins, and then the first pattern. The snippet's patterns precede those of the rules. */

@@ -11,7 +11,8 @@ export interface IngressPath {
   readonly hostname: string;
   readonly path: string;
   readonly pathType: string;
-  readonly backend: IngressBackend;
+  /** Undefined for a host that has neither paths nor a default backend. */
+  readonly backend: IngressBackend | undefined;
   readonly isDefault: boolean;
   /** Whether the defaults of Traefik apply. */
   readonly isTraefik: boolean;
@@ -47,13 +48,14 @@ export function rulesOf(
     ),
   );
   const servesOtherHosts = !isNginx || rules.length === 0;
-  const defaultHosts = new Set([...ruleHosts(ingress).flatMap(namesOf), ...(servesOtherHosts ? [''] : [])]);
-  const defaultRules = [...defaultHosts].flatMap((hostname) =>
-    defaultBackend === undefined ? [] : [{ ingress, hostname, path: '/', pathType: 'Prefix', backend: defaultBackend }],
-  );
+  const allHosts = [...ruleHosts(ingress), ...(servesOtherHosts ? [''] : [])];
+  // ingress-nginx applies the annotations to a host without paths, which is how some Ingresses redirect a host.
+  const pathlessHosts = isNginx ? rules.flatMap(({ host, http }) => (host && http === undefined ? [host] : [])) : [];
+  const defaultHosts = new Set((defaultBackend === undefined ? pathlessHosts : allHosts).flatMap(namesOf));
+  const defaultRule = { ingress, path: '/', pathType: 'Prefix', backend: defaultBackend };
   return [
     ...pathRules.map((rule) => ({ ...rule, isDefault: false, isTraefik })),
-    ...defaultRules.map((rule) => ({ ...rule, isDefault: true, isTraefik })),
+    ...[...defaultHosts].map((hostname) => ({ ...defaultRule, hostname, isDefault: true, isTraefik })),
   ];
 }
 
@@ -62,7 +64,8 @@ export function ruleScheme({ ingress, isTraefik }: IngressPath): Match['scheme']
   return isTraefik ? traefikScheme(ingress) : undefined;
 }
 
-export function ruleVariables({ ingress, backend: { service } }: IngressPath): Readonly<Record<RuleVariable, string>> {
+export function ruleVariables({ ingress, backend }: IngressPath): Readonly<Record<RuleVariable, string>> {
+  const service = backend?.service;
   const { namespace = '', name = '' } = ingress.metadata;
   const servicePort = service?.port?.name || String(service?.port?.number ?? '');
   return { namespace, ingress: name, service: service?.name ?? '', servicePort };

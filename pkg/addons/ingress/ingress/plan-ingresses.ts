@@ -137,7 +137,8 @@ function wwwRoutes(ingress: Ingress, takenHosts: ReadonlySet<string>): readonly 
 function passedThrough(ingress: Ingress, rules: readonly IngressPath[], context: RuleContext): readonly Stream[] {
   const { passesTlsThrough, sourceChecks, canary } = readAnnotations(ingress);
   if (!passesTlsThrough) return [];
-  const roots = rules.filter((rule) => rule.ingress === ingress && rule.hostname !== '' && rule.path === '/');
+  const ownRules = rules.filter((rule) => rule.ingress === ingress && rule.backend !== undefined);
+  const roots = ownRules.filter((rule) => rule.hostname !== '' && rule.path === '/');
   if (canary !== undefined || roots.length === 0) {
     const message = 'ssl-passthrough needs a rule with a host and the path /, and no canary';
     context.report({ ingress }, { reason: 'UnsupportedAnnotation', message });

@@ -28,6 +28,7 @@ interface Checks {
   readonly request: readonly Action[];
 }
 
+export const notFound: Action = { kind: 'answer', status: 404, text: '404 page not found' };
 const unavailable = (text: string): Action => ({ kind: 'answer', status: 503, text });
 
 /** Returns undefined if the authentication is invalid. */
@@ -147,6 +148,7 @@ export function ruleBackend(rule: IngressPath, destination: IngressPath, context
     return { ...withCookiePath(settings.backend, rule), ...servers, protocol, actions: [...actions, ...more] };
   };
   const fallback = defaults && backendWith(defaults, unavailableHeaders(rule));
+  if (destination.backend === undefined) return fallback ?? { actions: [...actions, notFound] };
   const servers = resolveBackend(destination.backend, destination.ingress.metadata.namespace ?? '', context.view);
   if ('reason' in servers) {
     context.report(destination, servers);
