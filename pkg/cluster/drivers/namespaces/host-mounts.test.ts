@@ -13,7 +13,7 @@ test('a parent directory is mounted before its children', () => {
   expect(check('/src/app/', '/src', '/var/lib/data')).toEqual(['/src', '/src/app', '/var/lib/data']);
 });
 
-test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc'])(
+test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/var/run/containerd'])(
   'a mount at %s is rejected because it would hide files that nodes need',
   (at) => {
     expect(() => check(at)).toThrow('which nodes need');

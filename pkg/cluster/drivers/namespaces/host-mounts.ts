@@ -7,7 +7,8 @@ import { sandboxFiles } from '../../model/state/layout.ts';
 /** A mount at or above one of these would hide what the node needs, or have all nodes write to the same files. */
 const reserved = [
   ...['/usr/bin', '/usr/sbin', '/usr/lib', '/usr/local/bin', '/bin', '/sbin', '/lib', '/lib64', '/opt/cni/bin'],
-  ...['/proc', '/sys', '/dev', '/run/containerd', '/var/run', '/etc/kubernetes', '/etc/containerd'],
+  ...['/proc', '/sys', '/dev', '/var/run', '/run/containerd', '/var/run/containerd'],
+  ...['/etc/kubernetes', '/etc/containerd'],
   ...['/var/lib/kubelet', '/var/lib/containerd', '/var/lib/etcd', '/var/log'],
 ];
 
