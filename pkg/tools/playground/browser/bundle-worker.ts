@@ -42,11 +42,40 @@ const relative = (file: string): string => path.relative(root, file).replaceAll(
 /** The scripts refer to each other's modules by number, because hundreds of paths would enlarge the download. */
 type ModuleNumber = (file: string) => number;
 
-/** Returns a module that stores the exports of some files in a global. */
-function registryOf(global: string, files: ReadonlySet<string>, numberOf: ModuleNumber): string {
-  const sorted = [...files].sort();
-  const imports = sorted.map((file, index) => `import * as m${index} from ${JSON.stringify(file)};`);
-  const entries = sorted.map((file, index) => `${numberOf(file)}: m${index}`);
+/** For each of Coxswain's modules, the names of some of its exports. */
+type ExportNames = ReadonlyMap<string, readonly string[]>;
+
+/** Returns the exports that a script mentions. The others would keep their names and their code in the download. */
+async function findReadExports(files: ReadonlySet<string>, script: string): Promise<ExportNames> {
+  const words = new Set(script.match(/[\w$]+/g));
+  const entryPoints = [...files].filter((file) => relative(file).startsWith('pkg/'));
+  const options = { absWorkingDir: root, outdir: 'unused', write: false, format: 'esm' } as const;
+  const { metafile } = await build({ ...options, entryPoints, metafile: true });
+  return new Map(
+    Object.values(metafile.outputs).map(({ entryPoint = '', exports }) => [
+      path.resolve(root, entryPoint),
+      exports.filter((name) => words.has(name)),
+    ]),
+  );
+}
+
+/** Returns a module that stores the exports of some files in a global. By default, it stores all of them. */
+function registryOf(
+  global: string,
+  files: ReadonlySet<string>,
+  numberOf: ModuleNumber,
+  exportNames: ExportNames = new Map(),
+): string {
+  const imports: string[] = [];
+  const entries: string[] = [];
+  for (const [index, file] of [...files].sort().entries()) {
+    const aliases = exportNames.get(file)?.map((name) => [name, `m${index}_${name}`]);
+    const imported =
+      aliases === undefined ? `* as m${index}` : `{ ${aliases.map((pair) => pair.join(' as ')).join()} }`;
+    const stored = aliases === undefined ? `m${index}` : `{ ${aliases.map((pair) => pair.join(': ')).join()} }`;
+    imports.push(`import ${imported} from ${JSON.stringify(file)};`);
+    entries.push(`${numberOf(file)}: ${stored}`);
+  }
   return `${imports.join('')} globalThis.${global} = { ${entries.join()} };`;
 }
 
@@ -96,6 +125,7 @@ export async function bundleWorker(write: ScriptWriter): Promise<string> {
     (file) => `module.exports = globalThis.sharedModules[${sharedNumber(file)}];`,
   );
   const { text } = await bundle(registryOf('deferredModules', deferred, deferredNumber), lazy, references);
-  const startup = await bundleStartup(write('deferred', text), registryOf('sharedModules', shared, sharedNumber));
+  const sharedRegistry = registryOf('sharedModules', shared, sharedNumber, await findReadExports(shared, text));
+  const startup = await bundleStartup(write('deferred', text), sharedRegistry);
   return write('cluster', startup.text);
 }
