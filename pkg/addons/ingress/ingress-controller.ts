@@ -1,5 +1,6 @@
 import { isServedIngress } from '../../api/ingress-classes.ts';
 import { localHostsService } from '../../api/local-hosts.ts';
+import { gatewayNamespaceLabel } from '../../api/published-ports.ts';
 import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { onRollback } from '../../base/rollbacks.ts';
@@ -14,7 +15,6 @@ import type { ClusterState } from './cluster/cluster-state.ts';
 import { yieldDefaultClass } from './cluster/default-class.ts';
 import { writeIngresses } from './cluster/write-status.ts';
 import { DefaultCertificate } from './default-certificate.ts';
-import { isGatewayService } from './gateway/gateway-services.ts';
 import { backendsOf } from './haproxy/render.ts';
 import { modelVersion, type Proxy } from './haproxy/proxy.ts';
 import { headerConfigMapsOf } from './ingress/custom-headers.ts';
@@ -124,7 +124,9 @@ export class IngressController implements LifecycleService {
 
   async #publishLocalHosts({ model, service }: Plan, signal: AbortSignal): Promise<void> {
     const { client, state } = this.#deps;
-    const gatewayServices = state.services(this.#options.namespace).filter(isGatewayService);
+    const gatewayServices = state
+      .services(this.#options.namespace)
+      .filter(({ metadata }) => metadata.labels?.[gatewayNamespaceLabel] !== undefined);
     const wanted = planLocalService(model, service === undefined ? gatewayServices : [service, ...gatewayServices]);
     const stored = state.view.service(localHostsService.namespace, localHostsService.name);
     await syncLocalService(client, wanted, stored, signal);
