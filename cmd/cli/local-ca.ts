@@ -30,7 +30,7 @@ function trustText(): string {
   ];
   return [
     `This CA is valid only for names below ${localSuffixes.join(', ')}.`,
-    `Coxswain changes no trust store. Run "coxswain ca > ${file}", and then the step for your client:`,
+    `Coxswain changes no trust store. Redirect this output to ${file}, and take the step for your client:`,
     ...steps.map((step) => `  ${step}`),
     '',
   ].join('\n');
