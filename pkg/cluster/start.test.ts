@@ -13,6 +13,7 @@ const stepNames = [
   'recordSettings',
   'startNodes',
   'publishPorts',
+  'provideIngressCa',
   'completeRecord',
   'changeVersion',
 ] as const;
