@@ -125,6 +125,11 @@ const olderRelease = {
   'gateway.networking.k8s.io/channel': 'standard',
 };
 const listeners = (port: number): object => ({ listeners: [{ name: 'http', port, protocol: 'HTTP' }] });
+const localSpec = (host: string): object => ({
+  ingressClassName: 'coxswain',
+  defaultBackend: { service: { name: 'web', port: { number: 80 } } },
+  rules: [{ host }],
+});
 const gateway = (name: string): Step =>
   create(gateways, name, { spec: { gatewayClassName: 'coxswain', ...listeners(80) } });
 
@@ -222,6 +227,21 @@ const trials = {
       then: {
         'a listener changes': change(gateways, 'a', { spec: listeners(81) }),
         'a Gateway is deleted': remove(gateways, 'a'),
+      },
+    },
+  ],
+  'local hosts of the ingress controller': [
+    ingressController,
+    {
+      customKinds: gatewayKinds,
+      start: inOrder(
+        create(services, 'ingress', { spec: { clusterIPs: ['10.96.0.9'], ports: [{ port: 80, targetPort: 80 }] } }),
+        create(ingressClasses, 'coxswain', { spec: { controller: ingressControllerName } }),
+        create(ingresses, 'web', { spec: localSpec('a.localhost'), status: {} }),
+      ),
+      then: {
+        'the host changes': change(ingresses, 'web', { spec: localSpec('b.localhost') }),
+        'the Ingress is deleted': remove(ingresses, 'web'),
       },
     },
   ],
