@@ -9,9 +9,14 @@ export const hostPortsAnnotation = 'coxswain.io/host-ports';
 /** Marks the Services that the ingress controller creates for Gateways. */
 export const gatewayNamespaceLabel = 'coxswain.io/gateway-namespace';
 
+export function isGatewayService({ metadata }: Pick<Service, 'metadata'>): boolean {
+  return metadata.labels?.[gatewayNamespaceLabel] !== undefined;
+}
+
 /** Whether a Service leads to the built-in ingress controller, for the Ingresses or for a Gateway. */
-export function isOfIngressController({ metadata: { namespace, name, labels } }: Service): boolean {
-  return (namespace === 'kube-system' && name === 'ingress') || labels?.[gatewayNamespaceLabel] !== undefined;
+export function isOfIngressController(service: Service): boolean {
+  const { namespace, name } = service.metadata;
+  return (namespace === 'kube-system' && name === 'ingress') || isGatewayService(service);
 }
 
 /** Takes the host's ports by Service port. */

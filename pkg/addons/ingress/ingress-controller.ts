@@ -1,6 +1,6 @@
 import { isServedIngress } from '../../api/ingress-classes.ts';
 import { localHostsService } from '../../api/local-hosts.ts';
-import { gatewayNamespaceLabel } from '../../api/published-ports.ts';
+import { isGatewayService } from '../../api/published-ports.ts';
 import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { onRollback } from '../../base/rollbacks.ts';
@@ -124,9 +124,7 @@ export class IngressController implements LifecycleService {
 
   async #publishLocalHosts({ model, service }: Plan, signal: AbortSignal): Promise<void> {
     const { client, state } = this.#deps;
-    const gatewayServices = state
-      .services(this.#options.namespace)
-      .filter(({ metadata }) => metadata.labels?.[gatewayNamespaceLabel] !== undefined);
+    const gatewayServices = state.services(this.#options.namespace).filter(isGatewayService);
     const wanted = planLocalService(model, service === undefined ? gatewayServices : [service, ...gatewayServices]);
     const stored = state.view.service(localHostsService.namespace, localHostsService.name);
     await syncLocalService(client, wanted, stored, signal);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { gatewayNamespaceLabel } from '../../../api/published-ports.ts';
+import { gatewayNamespaceLabel, isGatewayService } from '../../../api/published-ports.ts';
 import type { Service, ServicePort } from '../../../generated/types/core-v1.ts';
 import type { NewObject } from '../../../client/resource.ts';
 import type { CheckedGateway } from './attach-routes.ts';
@@ -23,10 +23,6 @@ export interface PlannedService {
   readonly stored: Service | undefined;
   /** Maps listener ports to proxy ports. */
   readonly proxyPorts: ReadonlyMap<number, number>;
-}
-
-export function isGatewayService({ metadata }: Pick<Service, 'metadata'>): boolean {
-  return metadata.labels?.[gatewayNamespaceLabel] !== undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isGatewayService } from '../../../api/published-ports.ts';
 import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode, ignoreCodes } from '../../../client/client-error.ts';
@@ -7,7 +8,7 @@ import { services } from '../../../client/resources.ts';
 import { tryAll, tryEach } from '../../../client/try-each.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
 import { writeStatuses } from '../cluster/write-status.ts';
-import { isGatewayService, type PlannedService } from './gateway-services.ts';
+import type { PlannedService } from './gateway-services.ts';
 import type { GatewayPlan } from './plan-gateways.ts';
 import { backendTlsPolicies, gatewayClasses, gateways } from './types.ts';
 
