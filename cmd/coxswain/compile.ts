@@ -19,7 +19,7 @@ function trainingFlags(name: string): readonly string[] {
  * Usage: compile.cjs NAME [FLAGS]
  *
  * Runs a bundle in this directory, with its training flags by default, and writes its V8 code cache to NAME.cache on
- * exit. The cache is valid only for this version of Node.js.
+ * exit. The cache is valid only for this version of Node.js. It keeps the functions of a cache that is already there.
  */
 const [name = '', ...flags] = process.argv.slice(2);
 process.argv = [

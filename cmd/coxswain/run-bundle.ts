@@ -20,6 +20,16 @@ function writeCache(bundle: CompiledBundle, cache: string): void {
   }
 }
 
+/** For deploy/build/train-code-cache.sh, the process also writes the cache of what it has run. */
+function runPrepared(file: string): void {
+  const bundle = compileBundle(file);
+  const directory = process.env['COXSWAIN_TRAINED_CACHES'];
+  if (directory !== undefined) {
+    process.once('exit', () => writeCache(bundle, path.join(directory, path.basename(cacheBeside(file)))));
+  }
+  bundle.run();
+}
+
 /**
  * Runs a command's bundle with V8's code cache. Nodes and images have prepared caches. On the host, the first short run
  * with a version of Node.js writes the cache when it exits, so the cache has the functions that the command has used.
@@ -27,7 +37,7 @@ function writeCache(bundle: CompiledBundle, cache: string): void {
  * A `command` of the bundle gets a cache of its own from its first successful run. Until then, it uses the bundle's.
  */
 export function runBundle(file: string, command?: string): void {
-  if (existsSync(cacheBeside(file))) return compileBundle(file).run();
+  if (existsSync(cacheBeside(file))) return runPrepared(file);
   // V8 compares only the length of the source, and a process may exit after the next build.
   const cacheNamed = (name: string): string => path.join(file, '../../code-cache', `${name}-${coxswainRelease}.cache`);
   const bundleCache = cacheNamed(path.parse(file).name);

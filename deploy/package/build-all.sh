@@ -3,19 +3,22 @@
 #
 # Writes the Debian package, the npm archives, the standalone archive and the node image of a built checkout to
 # dist/package. With --release, it fails if the nodes have a lesser component than intended, if the standalone archive is
-# left out, or if npm's registry would reject an archive. With --fast, the node archive is larger. This is shell because
-# it only runs the other scripts.
+# left out, or if npm's registry would reject an archive. With --fast, the node archive is larger, and has no trained
+# code cache. This is shell because it only runs the other scripts.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-is_release=false compression=() bundle=dist/coxswain.cjs out=dist/package
+is_release=false is_fast=false compression=() bundle=dist/coxswain.cjs out=dist/package
 for flag in "$@"; do
   case $flag in
     --release) is_release=true ;;
-    --fast) compression=(--fast) ;;
+    --fast) is_fast=true compression=(--fast) ;;
     *) echo 'usage: build-all.sh [--release] [--fast]' >&2; exit 2 ;;
   esac
 done
 if $is_release; then export COXSWAIN_BUSYBOX=source; else export COXSWAIN_BUSYBOX=${COXSWAIN_BUSYBOX:-source}; fi
+
+# A host that cannot run a cluster still gets packages, whose quick clusters start a little more slowly.
+if ! $is_fast && ! deploy/build/train-code-cache.sh && $is_release; then exit 1; fi
 
 log=$(mktemp); trap 'rm -f "$log"' EXIT
 node dist/coxswain/start.cjs internal build-images 2>&1 | tee "$log"

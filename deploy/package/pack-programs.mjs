@@ -21,7 +21,11 @@ function compress(file, bytes) {
 const names = ['coxswain.cjs', 'coxswain.cjs.map', 'coxswain', 'site'].flatMap((name) => {
   const place = path.join(dist, name);
   if (!existsSync(place)) return [];
-  return statSync(place).isDirectory() ? readdirSync(place).map((file) => `${name}/${file}`) : [name];
+  if (!statSync(place).isDirectory()) return [name];
+  // A code cache is valid for only one architecture, so it belongs to the node archive.
+  return readdirSync(place)
+    .filter((file) => !file.endsWith('.cache'))
+    .map((file) => `${name}/${file}`);
 });
 const contents = names.map((name) => readFileSync(path.join(dist, name)));
 const index = names.map((name, i) => [name, contents[i].length, statSync(path.join(dist, name)).mode & 0o777]);

@@ -8,6 +8,9 @@ name=${1:-}
 shift || true
 node=(node)
 
+# The archives have this cache. The benchmarks keep their nodes in .cache.
+case $name in startup | suite) XDG_CACHE_HOME=$PWD/.cache deploy/build/train-code-cache.sh ;; esac
+
 case $name in
   costs)
     exec node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \

@@ -30,7 +30,7 @@ export async function bundleRelease(bundle: string): Promise<string | undefined>
   return /^\/\/release=(.*)$/m.exec(buffer.toString())?.[1];
 }
 
-/** Lists the files of the single commands next to the combined bundle. A bundle may come without them. */
+/** Lists the bundles and code caches of the single commands, next to the combined bundle. It may come without them. */
 export function commandFiles(bundle: string): readonly string[] {
   const directory = bundle.replace(/\.cjs$/, '');
   if (directory === bundle || !existsSync(directory)) return [];
@@ -61,8 +61,8 @@ async function compileCommands(cache: string, bundle: string, target: string): P
   await copy(bundle, path.join(target, 'coxswain.cjs'));
   for (const file of files) await copy(file, path.join(directory, path.basename(file)));
   const node = ['node', path.join(directory, 'compile.cjs')];
-  const names = files.map((file) => path.parse(file).name).filter((name) => compiledCommands.has(name));
-  await inParallel(names, availableParallelism(), async (name) => {
+  const names = new Set(files.map((file) => path.parse(file).name)).intersection(compiledCommands);
+  await inParallel([...names], availableParallelism(), async (name) => {
     const written = path.join(directory, `${name}.cache`);
     // A command also runs without its code cache.
     if ((await toolboxFor(cache).run([...node, name])).code === 0 && existsSync(written)) await chmod(written, 0o644);

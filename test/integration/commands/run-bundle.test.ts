@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 
@@ -60,6 +60,20 @@ test('a prepared cache is left alone', () => {
   writeFileSync(at('coxswain/kubectl.cache'), 'other');
   expect(run('kubectl')).toBe('own 3');
   expect(readdirSync(dist).toSorted()).toEqual(['coxswain', 'coxswain.cjs']);
+});
+
+test('a run for training writes a cache with the functions that it has called, and keeps the prepared one', () => {
+  const source = 'function work() { return "a constant of work"; }\nif (process.argv[3] === "work") work();';
+  writeFileSync(at('coxswain/kubectl.cjs'), source);
+  writeFileSync(at('coxswain/kubectl.cache'), 'other');
+  const train = (argument: string): string => {
+    const env = { ...process.env, COXSWAIN_TRAINED_CACHES: at('trained') };
+    spawnSync(process.execPath, [at('coxswain/start.cjs'), 'kubectl', argument], { env });
+    return readFileSync(at('trained/kubectl.cache'), 'latin1');
+  };
+  expect(train('rest')).not.toContain('a constant of work');
+  expect(train('work')).toContain('a constant of work');
+  expect(readFileSync(at('coxswain/kubectl.cache'), 'utf8')).toBe('other');
 });
 
 test('the helper scripts are not commands', () => {

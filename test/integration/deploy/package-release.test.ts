@@ -16,6 +16,7 @@ const files = {
   'docs/CHANGELOG.md': '## 2.2.0 (2026-12-30)\n',
   Makefile: 'package:\n\t@test -z "$$FAILS" && mkdir -p dist/package && touch dist/package/archive.tgz\n',
   'dist/coxswain/start.cjs': 'console.log(process.env.OUTPUT ?? "Warning: a lesser BusyBox")',
+  'deploy/build/train-code-cache.sh': '#!/bin/sh\nexit "${TRAINING:-0}"\n',
   'deploy/fetch-clients.sh': '#!/bin/sh\necho no kubectl; exit 1\n',
   'deploy/package/build-package.sh': '#!/bin/sh\necho building; exit 3\n',
 };
@@ -60,6 +61,11 @@ test("a warning of the nodes' build stops a release, but no other build", () => 
   expect(release.status).toBe(1);
   expect(release.stdout).toBe('Warning: a lesser BusyBox\n');
   expect(run('deploy/package/build-all.sh').stdout).toBe('Warning: a lesser BusyBox\nbuilding\n');
+});
+
+test('a failure to train the code cache stops a release, but no other build', () => {
+  expect(run('OUTPUT=ok TRAINING=1 deploy/package/build-all.sh --release')).toMatchObject({ status: 1, stdout: '' });
+  expect(run('OUTPUT=ok TRAINING=1 deploy/package/build-all.sh').stdout).toBe('ok\nbuilding\n');
 });
 
 test('a release stops if it cannot download kubectl for the Debian package', () => {
