@@ -3,14 +3,17 @@ import { closeSync, existsSync, openSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
 import { lastingCommand } from '../../host/lingering.ts';
-import { currentRootfs } from '../../host/rootfs.ts';
+import { currentRootfs, withOwnLibraries } from '../../host/rootfs.ts';
 import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { binFiles, cacheOf, sandboxFiles, sandboxLog, type SandboxLog } from '../../model/state/layout.ts';
 import { hostServiceEnvironment, inheritOnly } from '../../host/cluster-environment.ts';
-import { nodejsCommand } from '../../host/own-nodejs.ts';
 import type { Environment } from '../../host/host-user.ts';
+
+function rootfsOf(paths: SandboxPaths): string {
+  return realpathSync(currentRootfs(cacheOf(path.dirname(paths.root))));
+}
 
 function spawnDetached(
   paths: SandboxPaths,
@@ -41,7 +44,8 @@ export function spawnInSandbox(
   const service = ['sh', path.join(paths.scripts, 'restart.sh'), path.join(paths.bin, 'coxswain'), ...args];
   const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], service);
   const parent: Command = [
-    ...nodejsCommand(),
+    // Unlike the host's Node.js, the nodes' is in memory anyway.
+    ...withOwnLibraries(rootfsOf(paths), 'usr/bin/node'),
     path.join(binFiles.programs.pathIn(paths.bin), 'listen.cjs'),
     '--parent',
     `${fds.length}`,
@@ -60,7 +64,7 @@ export function spawnOnHost(paths: SandboxPaths, name: SandboxLog, args: readonl
   const start = path.join(binFiles.programs.pathIn(paths.bin), 'start.cjs');
   const program = [process.execPath, existsSync(start) ? start : binFiles.bundle.pathIn(paths.bin), ...args];
   const stateDirectory = path.dirname(paths.root);
-  const busybox = path.join(realpathSync(currentRootfs(cacheOf(stateDirectory))), 'usr/bin/busybox');
+  const busybox = path.join(rootfsOf(paths), 'usr/bin/busybox');
   const service = [busybox, 'sh', path.join(paths.scripts, 'restart.sh'), ...program];
   spawnDetached(
     paths,

@@ -54,9 +54,7 @@ export async function handOverPorts(requests: readonly string[]): Promise<void> 
  */
 export function servePorts(inherited: number, [program = '', ...args]: readonly string[]): void {
   const fds = Array.from({ length: inherited }, (_, index) => 3 + index);
-  // Only the host's Node.js needs these libraries.
-  const env = { ...process.env, LD_LIBRARY_PATH: undefined };
-  const child = spawn(program, args, { env, stdio: ['ignore', 'inherit', 'inherit', ...fds, 'ipc'] });
+  const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit', ...fds, 'ipc'] });
   for (const fd of fds) closeSync(fd);
   child.on('message', (requests) => {
     void sendPorts(requests as readonly string[], child).then(() => child.send('done'));
