@@ -58,7 +58,7 @@ export function commandHelp(name: string, command: CommandRow, showsAll = false)
   return parts.join('\n');
 }
 
-export const selectionRule =
+const selectionRule =
   'A command takes the cluster that you name, or else that of the current context, or else your only one. A command that loses data never chooses among several, and never against the current context.';
 
 const title = 'Coxswain runs Kubernetes clusters on this host.\n\nUsage: coxswain COMMAND [flags] [NAME]\n';

@@ -9,8 +9,7 @@ import { envtestAssetsOptions } from '../envtest-assets/options.ts';
 import { playgroundOptions } from '../playground/options.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
-import { flagDescription, flagSyntax, selectionRule, visibleFlags } from './help.ts';
-import { kindCommands } from './kind/commands.ts';
+import { flagDescription, flagSyntax, visibleFlags } from './help.ts';
 import { wrapText } from '../../pkg/base/wrap-text.ts';
 
 /** Formats quoted commands as code. */
@@ -33,11 +32,16 @@ function table(headings: readonly string[], rows: readonly (readonly string[])[]
   return [line(headings), `|${'---|'.repeat(headings.length)}`, ...rows.map(line)].join('\n');
 }
 
+const flagLinks: Readonly<Record<string, string>> = {
+  create: '[Below](#coxswain-create)',
+  demo: 'The settings of `create`',
+};
+
 /** Lists commands with their flags, except those in `common`, which the text above the table describes. */
 function commandTable(rows: Readonly<Record<string, CommandRow>>, common: readonly string[]): string {
   const cells = Object.entries(rows).map(([name, command]) => {
     const flags = visibleFlags(command).filter((flag) => !common.includes(flag.name));
-    const flagList = name === 'create' ? '[Below](#coxswain-create)' : codeList(flags.map((flag) => `--${flag.name}`));
+    const flagList = flagLinks[name] ?? codeList(flags.map((flag) => `--${flag.name}`));
     return [codeList([`${name} ${command.usage ?? ''}`.trim()]), command.summary, flagList];
   });
   return table(['Command', 'Description', 'Flags'], cells);
@@ -71,16 +75,16 @@ export function cliReference(): string {
     ),
     '## Cluster commands',
     paragraph(
-      `${selectionRule} To [name a cluster](../clusters.md#select-a-cluster), use NAME, "--name", "--state-dir" or "COXSWAIN_CLUSTER".`,
+      'To [select a cluster](../clusters.md#select-a-cluster), use NAME, "--name", "--state-dir" or "COXSWAIN_CLUSTER".',
     ),
     commandTable(commands, ['name', 'state-dir']),
     '## coxswain create',
     table(['Flag', 'Description'], createFlags),
     '## Tools',
     toolTable(),
-    '## coxswain kind',
-    paragraph('Select a cluster with "--name" or "KIND_CLUSTER_NAME". See also [Migrating](../migrating.md).'),
-    commandTable(kindCommands, ['name', 'quiet', 'verbosity']),
+    paragraph(
+      '"coxswain kind" has [the commands and flags of kind](../migrating.md). Its "create cluster" also takes "--from".',
+    ),
     '## Components',
     paragraph(`Each component is a subcommand: ${codeList(Object.keys(components))}.`),
   ];
