@@ -5,7 +5,7 @@ import { profiles } from './model/settings/profiles.ts';
 import { type HostConditions, completeSpec } from './model/settings/resolve.ts';
 
 const stored: ClusterRecord = {
-  version: 3,
+  version: 4,
   migration: 0,
   isComplete: true,
   hasAnyPort: true,

@@ -19,7 +19,7 @@ import {
 import type { Profile } from './model/settings/profiles.ts';
 import { completeSpec, resolveSpec, type HostConditions } from './model/settings/resolve.ts';
 import { currentSpec } from './model/state/cluster-record.ts';
-import type { ClusterOwner, ClusterRecord } from './model/state/formats.ts';
+import { recordVersion, type ClusterOwner, type ClusterRecord } from './model/state/formats.ts';
 import { ownRelease } from './migrations/release.ts';
 
 export interface ClusterRequest
@@ -132,7 +132,7 @@ function newRecord(
   return {
     ...unfinished,
     ...(owner !== undefined && { owner }),
-    version: 3,
+    version: recordVersion,
     ...ownRelease,
     build,
     spec,

@@ -7,6 +7,7 @@ import { isCompleteSpec, type ClusterSpec } from '../model/settings/cluster-spec
 import { quickFlags } from '../model/settings/quick-flags.ts';
 import { plannedNodes } from '../model/settings/resolve.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
+import { migrations } from './migrations.ts';
 
 // The host's cgroups are not part of these tests.
 jest.mock('../drivers/namespaces/boot.ts', () => ({ killSandbox: jest.fn(), cleanUpSandbox: jest.fn() }));
@@ -88,8 +89,27 @@ test('only a command that changes the cluster stores the migrated record', async
   await open().status();
   expect(storedRecord().version).toBe(1);
   await open().start();
-  expect(storedRecord().version).toBe(3);
+  expect(storedRecord().version).toBe(4);
   expect(isCompleteSpec(storedRecord().spec)).toBe(true);
+});
+
+test('a start stores a record of release 3.0.0 as version 4, with the behavior that it had', async () => {
+  const sample = path.resolve(__dirname, '../../../test/repository/releases/stores/456152e0/coxswain-cluster.json');
+  const released = JSON.parse(readFileSync(sample, 'utf8'));
+  write('coxswain-cluster.json', released);
+  await open().status();
+  expect(storedRecord()).toEqual(released);
+  await open().start();
+  expect(storedRecord()).toMatchObject({ version: 4, migration: migrations.length });
+  const { apiPort } = storedRecord().spec;
+  expect(storedRecord().spec).toEqual({ ...released.spec, apiPort, links: ['all'], substituteRoot: false });
+});
+
+test('a record of a later version is rejected', async () => {
+  writeCluster({}, {});
+  await open().start();
+  write('coxswain-cluster.json', { ...storedRecord(), version: 5 });
+  expect(() => open().spec).toThrow('is damaged, or a later release of Coxswain wrote it');
 });
 
 test("the sandbox's files no longer decide the settings of a migrated cluster", async () => {

@@ -12,7 +12,13 @@ import { completeSpec } from '../model/settings/resolve.ts';
 import { addOnsOfPhases } from '../model/settings/setting-types.ts';
 import { hasRecord } from '../model/state/cluster-record.ts';
 import { StoredFile } from '../model/state/stored-file.ts';
-import { listFormat, type ClusterRecord, type PartialRecord, type StoredRecord } from '../model/state/formats.ts';
+import {
+  listFormat,
+  recordVersion,
+  type ClusterRecord,
+  type PartialRecord,
+  type StoredRecord,
+} from '../model/state/formats.ts';
 import { kubeadmRanges } from '../model/state/kubeadm-ranges.ts';
 import { binFiles, binOf, sandboxFiles, sandboxOf, stateFiles } from '../model/state/layout.ts';
 import { formerSandbox, type SandboxLocation } from './0001-rename-sandbox.ts';
@@ -65,14 +71,14 @@ function hasLostRecord(stateDirectory: string): boolean {
 
 /** Returns a record in the current format. It writes nothing, because the user may not own the directory. */
 export function completeRecord(stateDirectory: string, record: StoredRecord): ClusterRecord {
-  if (record.version === 3) return record;
+  if (record.version === recordVersion) return record;
   const hasSandbox = driverTraits[completeSpec(record.spec).driver].isSelfContained;
   const spec = hasSandbox ? withSandboxSettings(stateDirectory, record) : record.spec;
   const isAllInOne = 'allInOne' in record.spec && record.spec.allInOne === true;
   const etcdMembers = isAllInOne || spec.quick === true || (spec.controlPlanes ?? 1) > 1 ? 1 : 3;
   return {
     ...record,
-    version: 3,
+    version: recordVersion,
     ...(hasLostRecord(stateDirectory) ? ownRelease : { migration: 0 }),
     spec: completeSpec(withChanges({ kubernetesVersion: unrecordedVersion, etcdMembers }, spec)),
     followsOfflineVariable: spec.offline === undefined,

@@ -4,7 +4,7 @@ import { Progress } from '../model/contracts/progress.ts';
 import { FakeNode } from './fake-node.ts';
 import type { ClusterSpec } from '../model/settings/cluster-spec.ts';
 import { completeSpec } from '../model/settings/resolve.ts';
-import type { ClusterRecord } from '../model/state/formats.ts';
+import { recordVersion, type ClusterRecord } from '../model/state/formats.ts';
 import { ownRelease } from '../migrations/release.ts';
 
 /** Returns a host that prints nothing, and whose clusters have these back ends. */
@@ -20,7 +20,7 @@ export function quietHost(
 
 /** Returns the record of a cluster that this release has created. */
 export function ownRecord(spec: ClusterSpec, isComplete = true): ClusterRecord {
-  return { version: 3, ...ownRelease, spec: completeSpec(spec), isComplete };
+  return { version: recordVersion, ...ownRelease, spec: completeSpec(spec), isComplete };
 }
 
 /** Returns what a back end reports after it has started a cluster with the wanted settings. */

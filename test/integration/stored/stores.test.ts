@@ -58,8 +58,8 @@ test.each(['coxswain-cluster.json', 'coxswain-cluster-kind.json', 'coxswain-clus
   (file) => {
     const text = readFileSync(path.join(samples, file), 'utf8');
     const record = recordFormat.decode(text);
-    expect(record).toMatchObject({ version: 3, followsOfflineVariable: false });
-    expect(record).toMatchObject({ ...(JSON.parse(text) as object), version: 3, spec: currentSettings(text) });
+    expect(record).toMatchObject({ version: 4, followsOfflineVariable: false });
+    expect(record).toMatchObject({ ...(JSON.parse(text) as object), version: 4, spec: currentSettings(text) });
   },
 );
 

@@ -10,6 +10,7 @@ import { apiPort, isControlPlane } from '../../model/contracts/topology.ts';
 import { specOfRanges, withChanges } from '../../model/settings/cluster-spec.ts';
 import { completeSpec } from '../../model/settings/resolve.ts';
 import { writeRecord } from '../../model/state/cluster-record.ts';
+import { recordVersion } from '../../model/state/formats.ts';
 import { kubeadmRanges } from '../../model/state/kubeadm-ranges.ts';
 import { nodeDirectory, ownedDirectoriesOf, sandboxFiles, sandboxOf } from '../../model/state/layout.ts';
 import { diskOverlays, pathOnDisk, plainDirectories } from '../../model/state/node-disk.ts';
@@ -100,7 +101,13 @@ export async function adoptNodes(stateDirectory: string, conversion: Conversion,
     const ranges = kubeadmRanges(root, control.name);
     const spec = completeSpec(withChanges(conversion.spec, ranges === undefined ? {} : specOfRanges(ranges)));
     await sandboxFiles.nodeList.write(root, nodes);
-    await writeRecord(stateDirectory, { version: 3, ...ownRelease, spec, isComplete: true, needsUpgrade: true });
+    await writeRecord(stateDirectory, {
+      version: recordVersion,
+      ...ownRelease,
+      spec,
+      isComplete: true,
+      needsUpgrade: true,
+    });
     await removePath(copies);
     await new Toolbox(stateDirectory).sync(ownedDirectoriesOf(stateDirectory));
     await replaceFile(copiedIds, `${containerIds.join('\n')}\n`);

@@ -56,10 +56,12 @@ export interface ClusterOwner {
   readonly scope: string;
 }
 
+/** Increment this when the record gets another field or setting. Other changes of the stored data are migrations. */
+export const recordVersion = 4;
+
 /** The only source of a cluster's settings. */
 export interface ClusterRecord {
-  /** The format of this file. Other changes of the stored data are migrations. */
-  readonly version: 3;
+  readonly version: typeof recordVersion;
   /** The number of the last migration that has finished. See pkg/cluster/migrations/README.md. */
   readonly migration: number;
   /** The version of Coxswain that has last booted the nodes. Releases up to 2.5.0 did not record it. */
@@ -96,16 +98,38 @@ interface UnnumberedRecord extends Omit<ClusterRecord, 'version' | 'migration'> 
   readonly version: 2;
 }
 
-function decodeRecord(stored: StoredRecord | UnnumberedRecord): StoredRecord | undefined {
+/**
+ * A record of release 3.0.0. It has no links, node sizes or `substituteRoot`. Its mounts do not follow the host, and
+ * its port mappings name only nodes.
+ */
+interface UnlinkedRecord extends Omit<ClusterRecord, 'version'> {
+  readonly version: 3;
+}
+
+function upgradeRecord(stored: ClusterRecord | UnlinkedRecord | UnnumberedRecord): ClusterRecord | undefined {
+  switch (stored.version) {
+    case recordVersion:
+      return stored;
+    case 3:
+      return { ...stored, version: recordVersion };
+    case 2:
+      return { ...stored, version: recordVersion, migration: 0 };
+    default:
+      return undefined;
+  }
+}
+
+function decodeRecord(stored: StoredRecord | UnlinkedRecord | UnnumberedRecord): StoredRecord | undefined {
   // Release 2.0.0 called the namespaces driver "lab".
   const name: unknown = stored.spec.driver;
   const driver = name === 'lab' ? 'namespaces' : driverNames.find((known) => known === name);
   if (driver === undefined) return undefined;
   if (stored.version === 1) return { ...stored, spec: { ...stored.spec, driver } };
-  const record = stored.version === 2 ? ({ ...stored, version: 3, migration: 0 } as const) : stored;
+  const record = upgradeRecord(stored);
+  if (record === undefined) return undefined;
   // A record lacks the settings that were added after it was written.
   const spec = withConstantDefaults({ ...record.spec, driver });
-  const isKnown = (record.version as unknown) === 3 && Number.isInteger(record.migration) && isCompleteSpec(spec);
+  const isKnown = Number.isInteger(record.migration) && isCompleteSpec(spec);
   return isKnown && kubernetesVersions.includes(spec.kubernetesVersion) ? { ...record, spec } : undefined;
 }
 

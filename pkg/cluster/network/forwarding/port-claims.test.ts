@@ -41,7 +41,7 @@ async function start(
   const stateFile = path.join(stateDirectory, 'ports.json');
   mkdirSync(stateDirectory, { recursive: true });
   const owner = isTemporary ? { owner: { process: '1', scope: '' } } : {};
-  await writeRecord(stateDirectory, { version: 3, migration: 0, spec: completeSpec({}), isComplete: true, ...owner });
+  await writeRecord(stateDirectory, { version: 4, migration: 0, spec: completeSpec({}), isComplete: true, ...owner });
   const forwarder = new ServiceForwarder(
     {
       kubeconfig: '',

@@ -25,7 +25,7 @@ const addresses = new Set<string>();
 const closers: (() => Promise<void>)[] = [];
 
 function setLinks(links: readonly string[]): void {
-  const record = { version: 3, migration: 0, isComplete: true, spec: completeSpec({ links }) };
+  const record = { version: 4, migration: 0, isComplete: true, spec: completeSpec({ links }) };
   writeFileSync(stateFiles.record.pathIn(stateDirectory), JSON.stringify(record));
 }
 
