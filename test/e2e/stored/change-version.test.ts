@@ -93,7 +93,7 @@ test.each(samples)('%s changes its Kubernetes version without restarting contain
   await kubectl(['create', '-f', '-'], taintRule);
   const file = path.join(directory, 'saved.tar');
   await coxswain('save', file);
-  expect(await readManifest(file)).toMatchObject({ version: 7, kubernetesVersion: '1.37' });
+  expect(await readManifest(file)).toMatchObject({ version: 8, kubernetesVersion: '1.37' });
   for (const args of [
     ['upgrade', stateFlag()],
     ['create', '--reuse', '--preset=tutorial', `--from=${file}`, `--state-dir=${directory}/copy`],
