@@ -66,6 +66,19 @@ test('a fork starts with the same objects and is independent', async () => {
 });
 
 test.each([
+  ['a fork', (source: ControlPlane) => source.fork()],
+  ['a start from a snapshot', (source: ControlPlane) => startControlPlane({ from: source.snapshot() })],
+])('%s has no history in which its objects are created', async (_, copyOf) => {
+  const copy = await copyOf(await start({ controllers: [], scheduler: false }));
+  started.push(copy);
+  const firstEvent = new Promise((resolve) => {
+    const seen = (type: string, { code }: { readonly code?: number }): void => resolve([type, code]);
+    void new Watch(configOf(copy)).watch('/api/v1/namespaces', { resourceVersion: '1' }, seen, resolve);
+  });
+  expect(await firstEvent).toEqual(['ERROR', 410]);
+});
+
+test.each([
   ['0 * * * *', 3, ['01T01:00', '01T02:00', '01T03:00']],
   ['0 6 * * *', 3 * 24, ['01T06:00', '02T06:00', '03T06:00']],
 ])(

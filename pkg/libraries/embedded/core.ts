@@ -91,8 +91,9 @@ async function createStorage(
       : await convertSnapshot(from, config),
   );
   if (from === undefined && defaultStorageClass) await createFakeStorageClass(memory);
-  // The changes since the previous control plane's state are unknown, so no watch may resume from it.
-  if (after !== undefined) memory.compact(await memory.currentRevision());
+  // The changes since the previous control plane's state are unknown, so no watch may resume from it. The revisions
+  // that restore its objects would also look like their creation.
+  if (from !== undefined || after !== undefined) memory.compact(await memory.currentRevision());
   return memory;
 }
 

@@ -70,8 +70,7 @@ export async function startBrowserCluster(options: BrowserClusterOptions = {}): 
     nodes,
     containers: 'simulated',
     clock,
-    // With `after`, the revisions that restore the objects are compacted, so they do not look like creations.
-    ...(from !== undefined && { from: fromSavedState(from), after: 1 }),
+    ...(from !== undefined && { from: fromSavedState(from) }),
   });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
   const state = (): BrowserState => toSavedState(plane.snapshot(), clock.nowMs());
