@@ -33,15 +33,3 @@ test.each([
   await nextTurn();
   expect(source.isPaused).toBe(false);
 });
-
-test('a listener for the end waits until the last chunk has been accepted', async () => {
-  const { batches, writer } = connect();
-  const listener = jest.fn();
-  for (const text of ['header', 'data']) writer.write(Buffer.from(text));
-  writer.whenSent(listener);
-  await nextTurn();
-  expect(listener).not.toHaveBeenCalled();
-  batches[0]?.accept();
-  await nextTurn();
-  expect(listener).toHaveBeenCalledTimes(1);
-});

@@ -12,7 +12,7 @@ export interface Source {
 }
 
 /** Writes a chunk, and calls `done` when it has been sent or has failed. */
-type Send = (chunk: Buffer, done: () => void) => void;
+export type SendChunk = (chunk: Buffer, done: () => void) => void;
 
 /**
  * Writes the data of a source to a connection, at the connection's pace. What arrives in one turn of the event loop is
@@ -21,14 +21,13 @@ type Send = (chunk: Buffer, done: () => void) => void;
 export class PacedWriter {
   readonly #connection: Writable;
   readonly #source: Source;
-  readonly #send: Send;
+  readonly #send: SendChunk;
   #unsentBytes = 0;
   #isCorked = false;
   #hasPaused = false;
-  #onSent: (() => void) | undefined;
 
   /** `send` is for a protocol that frames the chunks before it writes them to the connection. */
-  constructor(connection: Writable, source: Source, send: Send = (chunk, done) => connection.write(chunk, done)) {
+  constructor(connection: Writable, source: Source, send: SendChunk = (chunk, done) => connection.write(chunk, done)) {
     this.#connection = connection;
     this.#source = source;
     this.#send = send;
@@ -47,12 +46,6 @@ export class PacedWriter {
     this.#source.pause();
   }
 
-  /** Calls the listener once no chunk is left to be sent. */
-  whenSent(listener: () => void): void {
-    if (this.#unsentBytes === 0) listener();
-    else this.#onSent = listener;
-  }
-
   #corkForThisTurn(): void {
     if (this.#isCorked) return;
     this.#isCorked = true;
@@ -69,9 +62,5 @@ export class PacedWriter {
       this.#hasPaused = false;
       this.#source.resume();
     }
-    if (this.#unsentBytes > 0) return;
-    const listener = this.#onSent;
-    this.#onSent = undefined;
-    listener?.();
   }
 }

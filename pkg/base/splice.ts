@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { SystemClock } from './clock.ts';
+import { DirectCopy } from './direct-copy.ts';
 import { attempt, errorCode } from './errors.ts';
 import { PacedWriter } from './paced-writer.ts';
 
@@ -7,11 +8,6 @@ import { PacedWriter } from './paced-writer.ts';
 const lingerMs = 1_000;
 
 type WriteCallback = (err?: Error | null) => void;
-
-/** A connection that writes its data to the other side itself, instead of emitting it. */
-export interface SelfForwarding {
-  forwardTo(destination: Duplex): void;
-}
 
 const clock = new SystemClock();
 
@@ -114,11 +110,11 @@ export function closeAfterReading(stream: Duplex): void {
   else stream.once('end', () => stream.destroy());
 }
 
-async function copy(from: Duplex & Partial<SelfForwarding>, to: Duplex): Promise<void> {
+async function copy(from: Duplex, to: Duplex): Promise<void> {
   const writer = new PacedWriter(to, from);
   const forward = (chunk: Buffer): void => writer.write(chunk);
-  from.forwardTo?.(to);
-  from.on('data', forward).resume();
+  const isDirect = DirectCopy.start(from, to, (chunk, done) => to.write(chunk, done));
+  if (!isDirect) from.on('data', forward).resume();
   if (from.readableEnded) to.end();
   else onNormalEnd(from, () => to.end());
   await closed(from);

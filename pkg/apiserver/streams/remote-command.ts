@@ -20,10 +20,8 @@ import {
   forwardedPorts,
 } from './pod-location.ts';
 import { readUpgrade, relayUpgrade, writeErrorResponse, type UpgradeResponse } from './upgrade.ts';
-import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
-import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
-import { PacedWriter } from '../../base/paced-writer.ts';
-import { WebSocketSender } from './web-socket-sender.ts';
+import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/http/web-socket.ts';
+import { runTunnel } from './tunnel.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
 
@@ -178,23 +176,7 @@ async function forwardPorts(
     return;
   }
   const client = await acceptClient(incoming, upgrade, `${tunnelPrefix}portforward.k8s.io`, response);
-  const { socket, head } = response;
-  readBeforeWriteErrors(socket);
-  const sender = new WebSocketSender({ webSocket: client, socket: upgrade.socket }, socket);
-  const toBackend = new PacedWriter(socket, client);
-  await new Promise<void>((resolve) => {
-    client.on('message', (message) => toBackend.write(messageBuffer(message)));
-    client.on('close', () => closeAfterWriting(socket));
-    client.on('error', () => undefined);
-    socket.on('data', (chunk: Buffer) => sender.send(chunk));
-    socket.on('end', () => socket.end());
-    socket.on('close', () => {
-      sender.end();
-      resolve();
-    });
-    if (head.length > 0) sender.send(head);
-    client.resume();
-  });
+  await runTunnel({ webSocket: client, socket: upgrade.socket }, response);
 }
 
 /** Headers that are not forwarded: credentials, and those of the client's own connection. */

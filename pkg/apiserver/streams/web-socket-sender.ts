@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { PacedWriter, type Source } from '../../base/paced-writer.ts';
+import { DirectCopy } from '../../base/direct-copy.ts';
+import { PacedWriter, type SendChunk, type Source } from '../../base/paced-writer.ts';
 
 /** A WebSocket, and the connection that carries it. */
 export interface WebSocketClient {
@@ -11,20 +12,31 @@ export interface WebSocketClient {
 /** Sends the data of a source to a WebSocket client, at the client's pace. */
 export class WebSocketSender {
   readonly #webSocket: WebSocket;
+  readonly #socket: Duplex;
   readonly #writer: PacedWriter;
+  readonly #sendMessage: SendChunk = (message, done) => this.#webSocket.send(message, done);
   constructor({ webSocket, socket }: WebSocketClient, source: Source) {
     this.#webSocket = webSocket;
-    this.#writer = new PacedWriter(socket, source, (message, done) => webSocket.send(message, done));
+    this.#socket = socket;
+    this.#writer = new PacedWriter(socket, source, this.#sendMessage);
   }
 
   send(message: Buffer): void {
     this.#writer.write(message);
   }
 
+  /** Sends the bytes of the source's connection in messages of any size. */
+  sendAllOf(connection: Duplex): void {
+    if (DirectCopy.start(connection, this.#socket, this.#sendMessage)) return;
+    connection.on('data', (chunk: Buffer) => this.send(chunk));
+  }
+
   /** Closes the WebSocket after the last message. Closing it earlier would leave a slow client only 30 s to read. */
   end(): void {
     // The client may be blocked in sending input that now has no reader.
     this.#webSocket.removeAllListeners('message').resume();
-    this.#writer.whenSent(() => this.#webSocket.close(1000));
+    const close = (): void => this.#webSocket.close(1000);
+    if (this.#socket.writable && this.#socket.writableLength > 0) this.#socket.write(Buffer.alloc(0), close);
+    else close();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The commands' bundles give this module to `ws` in place of the native `bufferutil`. `ws` uses it only if Node.js has
- * no such functions, as on the nodes. Its own loop takes one byte at a time, and a third of the time of an upload.
+ * Masks WebSocket frames a word at a time. The commands' bundles also give this module to `ws` in place of the native
+ * `bufferutil`, for a Node.js without such functions. The loop of `ws` takes one byte at a time.
  */
 
 const wordBytes = 4;

@@ -10,7 +10,6 @@ import { serveUntil } from '../../host/serve-until.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
 import type { Target } from './forward-plan.ts';
 import { routeTo } from './pod-routes.ts';
-import { RelaySocket } from './relay-socket.ts';
 
 /** A node that is off does not respond at all, so the next one is tried after this timeout. */
 const connectTimeoutMs = 1_000;
@@ -18,14 +17,14 @@ const connectTimeoutMs = 1_000;
 const retryMs = 50;
 const retriesMax = 100;
 
-async function tryEachTarget(targets: readonly Target[], newSocket: () => Socket): Promise<Socket> {
+async function tryEachTarget(targets: readonly Target[]): Promise<Socket> {
   let cause: unknown = new Error('there is no target');
   for (const [index, target] of targets.entries()) {
     const { host, port } = target;
     let timer: NodeJS.Timeout | undefined;
     try {
       await routeTo(target);
-      const socket = newSocket().setNoDelay(true);
+      const socket = new Socket({ allowHalfOpen: true }).setNoDelay(true);
       socket.on('error', () => undefined).connect({ host, port });
       // The last target gets the operating system's timeout.
       if (index < targets.length - 1)
@@ -42,13 +41,10 @@ async function tryEachTarget(targets: readonly Target[], newSocket: () => Socket
 }
 
 /** Connects to the first target that accepts; rejects when none does. */
-export async function connectFirst(
-  targets: readonly Target[],
-  newSocket = (): Socket => new Socket({ allowHalfOpen: true }),
-): Promise<Socket> {
+export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
   for (let retries = 0; ; retries++) {
     try {
-      return await tryEachTarget(targets, newSocket);
+      return await tryEachTarget(targets);
     } catch (err) {
       const isEarly = errorCode(err) === 'ECONNREFUSED' && targets.some(({ isReady }) => isReady);
       if (!isEarly || retries === retriesMax) throw err;
@@ -74,9 +70,7 @@ export function relayConnections(server: Server, connectTarget: () => Promise<Du
 
 /** Forwards a server's connections. `targets` is called for each connection. */
 export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
-  server.on('connection', (accepted) => {
-    relayConnection(RelaySocket.takeOver(accepted), () => connectFirst(targets(), () => new RelaySocket()));
-  });
+  relayConnections(server, () => connectFirst(targets()));
 }
 
 /** Forwards the connections of a TCP server, or the datagrams of a UDP socket. */

@@ -1,11 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { buffer } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { listen } from '../../../base/http/listen.ts';
 import { forwardConnections } from './forward.ts';
-import { RelaySocket } from './relay-socket.ts';
 
 const host = '127.0.0.1';
 const servers: Server[] = [];
@@ -27,16 +25,6 @@ async function forwardToEcho(): Promise<{ readonly front: Server; readonly port:
   forwardConnections(front, () => [{ host, port: echoPort }]);
   return { front, port: await serve(front) };
 }
-
-test('this Node.js lets an accepted connection be taken over', async () => {
-  const taken = Promise.withResolvers<Socket>();
-  const client = connect(await serve(createServer((accepted) => taken.resolve(RelaySocket.takeOver(accepted)))), host);
-  const socket = await taken.promise;
-  socket.end('hello');
-  expect(String(await buffer(client))).toBe('hello');
-  expect(socket).toBeInstanceOf(RelaySocket);
-  socket.destroy();
-});
 
 test('parallel connections keep their data intact while their readers are slow', async () => {
   const { port } = await forwardToEcho();
