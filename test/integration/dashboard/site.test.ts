@@ -1,7 +1,7 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { firstPaintFiles, writeSite } from '../../../deploy/build/write-site.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { browserErrorsOf, openBrowser } from './browser.ts';
+import { browserErrorsOf, nextFrame, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { enterLine, runCommand, waitForOutput } from './terminal.ts';
 
@@ -141,6 +141,36 @@ test('works on a phone', async () => {
   await runCommand(small, 'kubectl rollout status deployment/web', /successfully rolled out/);
   await small.getByText('3/3').first().waitFor();
   await phone.close();
+});
+
+describe('with an open lesson', () => {
+  async function isLessonOpen(): Promise<boolean> {
+    await nextFrame(page);
+    return page.getByRole('button', { name: 'Start', exact: true }).isVisible();
+  }
+
+  beforeEach(async () => {
+    await page.evaluate("location.hash = 'overview?lesson=scale'");
+    await page.getByRole('button', { name: 'Start', exact: true }).waitFor();
+  });
+
+  test('Escape closes only the menu, and the next one closes the lesson', async () => {
+    await page.getByText('This cluster').click();
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Reset cluster' }).waitFor({ state: 'hidden' });
+    expect(await isLessonOpen()).toBe(true);
+    await page.keyboard.press('Escape');
+    expect(await isLessonOpen()).toBe(false);
+  });
+
+  test('Escape closes only the search, also if its field has lost the focus', async () => {
+    await page.keyboard.press('/');
+    const search = page.getByRole('dialog');
+    await search.getByRole('status').click();
+    await page.keyboard.press('Escape');
+    await search.waitFor({ state: 'hidden', timeout: 5000 });
+    expect(await isLessonOpen()).toBe(true);
+  });
 });
 
 test('resets the cluster, which ends an open lesson', async () => {

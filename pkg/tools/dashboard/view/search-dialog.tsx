@@ -114,7 +114,13 @@ export function SearchDialog({ store }: { readonly store: Store }) {
       ? { en: 'No results', ko: '결과 없음' }
       : { en: `Showing ${shown.length} of ${found.length}`, ko: `${found.length}개 중 ${shown.length}개 표시` };
   return (
-    <dialog class="search" ref={dialog} onClose={close} onClick={({ target }) => target === dialog.current && close()}>
+    <dialog
+      class="search"
+      ref={dialog}
+      onKeyDown={onKeyDown}
+      onClose={close}
+      onClick={({ target }) => target === dialog.current && close()}
+    >
       <input
         aria-label={label}
         placeholder={label}
@@ -129,7 +135,6 @@ export function SearchDialog({ store }: { readonly store: Store }) {
           setQuery(currentTarget.value);
           select(0);
         }}
-        onKeyDown={onKeyDown}
       />
       <ul id="results" role="listbox" aria-label={label}>
         {shown.map((result, index) => (

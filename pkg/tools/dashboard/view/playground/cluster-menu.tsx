@@ -89,12 +89,24 @@ export function ClusterMenu({ store, worker }: { readonly store: Store; readonly
       for (const event of ['pointerdown', 'focusin']) document.removeEventListener(event, closeIfOutside);
     };
   }, []);
+  useEffect(() => {
+    // The listener is on the document, because a button loses the focus while it is disabled.
+    const closeOnEscape = (event: KeyboardEvent): void => {
+      if (event.key !== 'Escape' || menu.current?.open !== true) return;
+      // The dashboard's shortcut would also close the sidebar.
+      event.stopPropagation();
+      close();
+      menu.current.querySelector('summary')?.focus();
+    };
+    document.addEventListener('keydown', closeOnEscape);
+    return () => document.removeEventListener('keydown', closeOnEscape);
+  }, []);
   const reset = action(async () => {
     await worker.call('reset', undefined);
     close();
   });
   return (
-    <details class="cluster-menu" ref={menu} onKeyDown={({ key }) => key === 'Escape' && close()}>
+    <details class="cluster-menu" ref={menu}>
       <summary class="tool" title={store.t(labels.title)}>
         <Icon name="clock" />
         <span>{store.t(labels.title)}</span>
