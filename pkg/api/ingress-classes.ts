@@ -1,5 +1,6 @@
 /** Which Ingresses Coxswain's ingress controller serves. */
 import type { Ingress, IngressClass } from '../generated/types/networking-v1.ts';
+import { traefikScheme } from './traefik-annotations.ts';
 
 /** The `spec.controller` of the IngressClasses that the controller serves. */
 export const ingressControllerName = 'coxswain.io/ingress-controller';
@@ -23,6 +24,15 @@ export function requestedClass({ metadata, spec }: Ingress): string | undefined 
 /** Whether the Ingress asks for the class `nginx`, and so for the defaults of ingress-nginx. */
 export function asksForNginx(ingress: Ingress): boolean {
   return requestedClass(ingress) === 'nginx';
+}
+
+export function asksForTraefik(ingress: Ingress): boolean {
+  return requestedClass(ingress) === 'traefik';
+}
+
+/** Returns the only scheme at which the controller of an Ingress's class would serve it. */
+export function onlyScheme(ingress: Ingress): 'http' | 'https' | undefined {
+  return asksForTraefik(ingress) ? traefikScheme(ingress) : undefined;
 }
 
 export function isOtherClass({ spec }: IngressClass): boolean {

@@ -105,7 +105,6 @@ export function planIngressFrontend(
   const served = ingresses.filter((ingress) => isServedIngress(ingress, classes));
   const { routes, certificates, clientCas, hostCiphers, streams, faults } = planIngresses(
     withClosures(served, closures),
-    classes,
     view,
     ports,
     publishedPairs(service, 80, 443).map(([http, https]) => ({ http, https })),

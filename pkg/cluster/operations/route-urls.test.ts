@@ -136,3 +136,13 @@ test.each([
   const routes = await listRouteUrls(clientWith({ ...controller, metadata }, served), findAddress);
   expect(routes.map(({ httpsUrl }) => httpsUrl)).toEqual(expected);
 });
+
+test('a local host that is served only without TLS has no HTTPS URL', async () => {
+  const metadata = { ...controller.metadata, annotations: { 'coxswain.io/host-ports': '80=8080,443=8443' } };
+  const served = ingress({ ingressClassName: 'traefik', rules: [rule('shop.localhost', '/')] });
+  const annotations = { 'traefik.ingress.kubernetes.io/router.entrypoints': 'web' };
+  const client = clientWith({ ...controller, metadata }, { ...served, metadata: { ...served.metadata, annotations } });
+  const [route] = await listRouteUrls(client, findAddress);
+  expect(route?.url).toBe('http://shop.localhost:8080');
+  expect(route?.httpsUrl).toBeUndefined();
+});

@@ -116,10 +116,9 @@ async function browserUrl(route: WebRoute, controller: Service, findAddress: Fin
   return numericUrl(route, controller, findAddress);
 }
 
-/** The built-in controller serves every Ingress with TLS, but a route only if its listener has that. */
 function sharedUrl(route: WebRoute, controller: Service): string | undefined {
   const host = route.host.replace('*', 'www');
-  const port = route.kind === 'ingress' ? 443 : route.httpsPort;
+  const port = route.httpsPort;
   if (port === undefined || !isLocalHost(host) || !isOfIngressController(controller)) return undefined;
   const hostPort = parseHostPorts(controller.metadata.annotations?.[hostPortsAnnotation]).get(port);
   return hostPort === undefined ? undefined : new URL(`https://${host}:${hostPort}`).origin + route.path;

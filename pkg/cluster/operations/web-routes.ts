@@ -1,6 +1,5 @@
 /** Reads at which hosts and paths Ingresses and HTTPRoutes respond, whichever controller serves them. */
-import { appLabel, requestedClass } from '../../api/ingress-classes.ts';
-import { traefikScheme } from '../../api/traefik-annotations.ts';
+import { appLabel, onlyScheme, requestedClass } from '../../api/ingress-classes.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { keyOf, type ApiObject, type Resource } from '../../client/resource.ts';
@@ -25,7 +24,7 @@ export interface WebRoute {
   /** The controller's port, and its addresses. There are none until it has accepted the object. */
   readonly port: number;
   readonly addresses: readonly string[];
-  /** The port of a Gateway's listener that serves the host with TLS. */
+  /** The port at which the built-in controller serves the host with TLS. */
   readonly httpsPort?: number | undefined;
   readonly ingressClass?: string | undefined;
 }
@@ -81,10 +80,10 @@ function ingressRoutes(ingress: Ingress): readonly WebRoute[] {
   const tlsHosts = (spec.tls ?? []).flatMap(({ hosts = [] }) => hosts);
   const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
   const forcesTls = metadata.annotations?.[forcesTlsAnnotation] === 'true';
-  const onlyScheme = requestedClass(ingress) === 'traefik' ? traefikScheme(ingress) : undefined;
+  const scheme = onlyScheme(ingress);
   return [...Map.groupBy(rules, ({ host = '' }) => host)].map(([host, hostRules]) => {
     const hasTls = forcesTls || tlsHosts.some((pattern) => coversHost(pattern, host));
-    const isTls = onlyScheme === undefined ? hasTls : onlyScheme === 'https';
+    const isTls = scheme === undefined ? hasTls : scheme === 'https';
     const paths = hostRules.flatMap(({ http }) => http?.paths ?? []).map(({ path = '' }) => path);
     return {
       kind: 'ingress',
@@ -94,6 +93,7 @@ function ingressRoutes(ingress: Ingress): readonly WebRoute[] {
       isTls,
       port: isTls ? 443 : 80,
       addresses,
+      httpsPort: scheme === 'http' ? undefined : 443,
       ingressClass: requestedClass(ingress),
     };
   });

@@ -86,12 +86,11 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
     }
   });
 
-  test('an IngressClass for the built-in controller has the defaults of other classes', async () => {
+  test('an IngressClass for the built-in controller changes nothing', async () => {
     const spec = { controller: ingressControllerName };
     rig.server.seed(ingressClasses, { metadata: { name: 'traefik' }, spec } as never);
     await cases.applied();
-    expect(await cases.status('plain')).toBe(308);
-    expect(await cases.status('web', { tls: true })).toBe(200);
-    await cases.hasEvent('to apply them, delete the IngressClass traefik');
+    expect(await cases.status('plain')).toBe(200);
+    expect(await cases.status('web', { tls: true })).toBe(404);
   });
 });

@@ -1,8 +1,9 @@
 /** The routes of one host, from the rules of all Ingresses that name it. */
+import { onlyScheme } from '../../../api/ingress-classes.ts';
 import type { Action, Match, Route, Template } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 import { canarySplits, type Split } from './canaries.ts';
-import { isRegexRule, pathMatch, patternRanking, ruleScheme, type IngressPath } from './locations.ts';
+import { isRegexRule, pathMatch, patternRanking, type IngressPath } from './locations.ts';
 import { notFound, ruleBackend, type RuleContext } from './rule-backend.ts';
 import { absoluteUrl } from './templates.ts';
 
@@ -64,7 +65,7 @@ const isCanary = ({ ingress }: IngressPath): boolean => readAnnotations(ingress)
 const isSamePath = (a: IngressPath, b: IngressPath): boolean => a.path === b.path && a.isDefault === b.isDefault;
 
 function sharesScheme(a: IngressPath, b: IngressPath): boolean {
-  const schemes = [a, b].map(ruleScheme);
+  const schemes = [a.ingress, b.ingress].map(onlyScheme);
   return !(schemes.includes('http') && schemes.includes('https'));
 }
 
@@ -106,7 +107,7 @@ export function hostRoutes(
       return [];
     }
     const canary = canaries.find((row) => isSamePath(row, rule));
-    const scheme = ruleScheme(rule);
+    const scheme = onlyScheme(rule.ingress);
     return splitsOf(rule, canary, context).map(({ conditions, targets }) => ({
       hostname,
       match: { path, ...(scheme !== undefined && { scheme }), ...conditions },

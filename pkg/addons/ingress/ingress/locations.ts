@@ -1,6 +1,6 @@
 /** Turns the rules of Ingresses into matches. As in ingress-nginx, one rule can change how its whole host matches. */
 import { needsRegex } from '../../../api/ingress-annotations.ts';
-import { traefikScheme } from '../../../api/traefik-annotations.ts';
+import { asksForTraefik } from '../../../api/ingress-classes.ts';
 import type { Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
 import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Match, RuleVariable } from '../model.ts';
@@ -14,8 +14,6 @@ export interface IngressPath {
   /** Undefined for a host that has neither paths nor a default backend. */
   readonly backend: IngressBackend | undefined;
   readonly isDefault: boolean;
-  /** Whether the defaults of Traefik apply. */
-  readonly isTraefik: boolean;
 }
 
 export function ruleHosts({ spec }: Ingress): readonly string[] {
@@ -37,7 +35,6 @@ export function aliasesByHost(ingresses: readonly Ingress[]): ReadonlyMap<string
 export function rulesOf(
   ingress: Ingress,
   aliases: ReadonlyMap<string, readonly string[]>,
-  isTraefik: boolean,
 ): readonly IngressPath[] {
   const { isNginx } = readAnnotations(ingress);
   const { rules = [], defaultBackend } = ingress.spec;
@@ -54,14 +51,9 @@ export function rulesOf(
   const defaultHosts = new Set((defaultBackend === undefined ? pathlessHosts : allHosts).flatMap(namesOf));
   const defaultRule = { ingress, path: '/', pathType: 'Prefix', backend: defaultBackend };
   return [
-    ...pathRules.map((rule) => ({ ...rule, isDefault: false, isTraefik })),
-    ...[...defaultHosts].map((hostname) => ({ ...defaultRule, hostname, isDefault: true, isTraefik })),
+    ...pathRules.map((rule) => ({ ...rule, isDefault: false })),
+    ...[...defaultHosts].map((hostname) => ({ ...defaultRule, hostname, isDefault: true })),
   ];
-}
-
-/** Returns undefined if a rule applies both with and without TLS. */
-export function ruleScheme({ ingress, isTraefik }: IngressPath): Match['scheme'] {
-  return isTraefik ? traefikScheme(ingress) : undefined;
 }
 
 export function ruleVariables({ ingress, backend }: IngressPath): Readonly<Record<RuleVariable, string>> {
@@ -93,7 +85,7 @@ export function pathMatch(rule: IngressPath, isRegexHost: boolean): Match['path'
   const value = encoded(rule.path);
   if (rule.pathType === 'Exact') return { kind: 'exact', value };
   const isNginxText = rule.pathType === 'ImplementationSpecific' && readAnnotations(rule.ingress).isNginx;
-  return { kind: isNginxText || rule.isTraefik ? 'start' : 'prefix', value };
+  return { kind: isNginxText || asksForTraefik(rule.ingress) ? 'start' : 'prefix', value };
 }
 
 /** Returns a function that ranks the patterns of a host: the longest first, and then in reverse alphabetical order. */

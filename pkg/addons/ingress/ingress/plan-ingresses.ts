@@ -1,4 +1,4 @@
-import type { Ingress, IngressClass } from '../../../generated/types/networking-v1.ts';
+import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import { certificateOf } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { coversHost } from '../haproxy/route-table.ts';
@@ -10,7 +10,7 @@ import { hostRoutes, respondingRoute, type UnorderedRoute } from './host-routes.
 import { IngressAccess, oldestFirst } from './ingress-access.ts';
 import { aliasesByHost, ruleHosts, rulesOf, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
-import { standsInForTraefik, traefikProblem } from './traefik.ts';
+import { traefikProblem } from './traefik.ts';
 
 export interface IngressPlan {
   readonly routes: readonly Route[];
@@ -31,16 +31,15 @@ export interface IngressProblem {
 /** Computes the routes, certificates and problems of all given Ingresses. */
 export function planIngresses(
   unsorted: readonly Ingress[],
-  classes: readonly IngressClass[],
   view: ClusterView,
   ports: IngressPorts,
   httpsPorts: HttpsPorts,
 ): IngressPlan {
   const ingresses = oldestFirst(unsorted);
-  const faults = ingresses.flatMap((ingress) => annotationProblems(ingress, classes));
+  const faults = ingresses.flatMap(annotationProblems);
   const hostnames = new Set(ingresses.flatMap(ruleHosts));
   const aliases = aliasesByHost(ingresses);
-  const rules = ingresses.flatMap((ingress) => rulesOf(ingress, aliases, standsInForTraefik(ingress, classes)));
+  const rules = ingresses.flatMap((ingress) => rulesOf(ingress, aliases));
   const rulesByHost = new Map<string, IngressPath[]>();
   for (const rule of rules) rulesByHost.set(rule.hostname, [...(rulesByHost.get(rule.hostname) ?? []), rule]);
   const context: RuleContext = {
@@ -80,10 +79,10 @@ function oldestWith(annotation: string, hostRules: readonly IngressPath[]): Ingr
   })?.ingress;
 }
 
-function annotationProblems(ingress: Ingress, classes: readonly IngressClass[]): IngressProblem[] {
+function annotationProblems(ingress: Ingress): IngressProblem[] {
   const { warnings, rejection, canary } = readAnnotations(ingress);
   if (rejection === undefined) {
-    const difference = traefikProblem(ingress, classes);
+    const difference = traefikProblem(ingress);
     return [
       ...warnings.map((message) => ({ ingress, reason: 'IgnoredAnnotation', message })),
       ...admissionProblems(ingress),

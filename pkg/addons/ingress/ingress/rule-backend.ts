@@ -1,6 +1,7 @@
 /** What happens to a request that matches a rule, in the order in which ingress-nginx does it. */
 import { rewriteTarget } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
+import { asksForTraefik } from '../../../api/ingress-classes.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Action, Backend, HttpsPorts } from '../model.ts';
@@ -99,7 +100,7 @@ function ruleDescription(rule: IngressPath, { snippetOwner }: RuleContext): read
 function httpsRedirect(rule: IngressPath, checks: Checks, context: RuleContext): readonly Action[] {
   const { redirectToHttps, passesTlsThrough, keepsTrailingSlash } = readAnnotations(rule.ingress);
   const needsTls = passesTlsThrough || checks.connection.length > 0;
-  const redirectsByDefault = needsTls || (!rule.isTraefik && context.hasCertificate(rule));
+  const redirectsByDefault = needsTls || (!asksForTraefik(rule.ingress) && context.hasCertificate(rule));
   if (isAcmeChallenge(rule.path) || !(redirectToHttps ?? redirectsByDefault)) return [];
   return [{ kind: 'require-https', ports: context.httpsPorts, keepsTrailingSlash }];
 }
