@@ -4,6 +4,8 @@ import { traefikScheme } from './traefik-annotations.ts';
 
 /** The `spec.controller` of the IngressClasses that the controller serves. */
 export const ingressControllerName = 'coxswain.io/ingress-controller';
+/** The IngressClass that comes with the controller. */
+export const builtInClass = 'coxswain';
 export const nginxControllerName = 'k8s.io/ingress-nginx';
 /** Coxswain's controller serves the usual classes of these, until they are installed. */
 const controllersByClass = new Map([
@@ -56,6 +58,16 @@ export function servingClass(ingress: Ingress, classes: readonly IngressClass[])
   const isLegacy = ingress.spec?.ingressClassName === undefined;
   const upstream = isLegacy ? classes.find(({ spec }) => spec?.controller === controller) : undefined;
   return upstream ?? classes.find((row) => !isOtherClass(row));
+}
+
+/**
+ * Returns the IngressClass that takes an Ingress from Coxswain's controller, and seems to have none of its own. Some
+ * applications bring the IngressClass `nginx` without its controller. The installers of controllers label their class.
+ */
+export function classWithoutController(ingress: Ingress, classes: readonly IngressClass[]): IngressClass | undefined {
+  const ingressClass = servingClass(ingress, classes);
+  if (ingressClass === undefined || !controllersByClass.has(requestedClass(ingress) ?? '')) return undefined;
+  return isOtherClass(ingressClass) && ingressClass.metadata.labels?.[appLabel] === undefined ? ingressClass : undefined;
 }
 
 export function isServedIngress(ingress: Ingress, classes: readonly IngressClass[]): boolean {

@@ -1,3 +1,4 @@
+import { builtInClass } from '../../api/ingress-classes.ts';
 import { onDemandAnnotation } from '../../api/on-demand.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
@@ -10,7 +11,6 @@ import { deployments, ingressClasses, ingresses } from '../../client/resources.t
 import type { Deployment } from '../../generated/types/apps-v1.ts';
 
 const key = { namespace: 'kube-system', name: 'ingress' };
-const builtInClass = 'coxswain';
 
 /** Installs the Gateway API, and calls `onUse` when an object needs the controller. Runs until the signal aborts. */
 export type GatewayStandIn = (

@@ -1,8 +1,7 @@
 import {
-  appLabel,
   classAnnotation,
+  classWithoutController,
   ingressControllerName,
-  isOtherClass,
   isServedIngress,
   requestedClass,
   servingClass,
@@ -28,19 +27,10 @@ export interface IngressFrontend {
   readonly faults: readonly IngressProblem[];
 }
 
-/**
- * Some applications bring the IngressClass `nginx` without its controller, and so take their own Ingress from this one.
- * The installers of controllers label their class.
- */
-function controllerProblems(
-  ingress: Ingress,
-  ingressClass: IngressClass,
-  classes: readonly IngressClass[],
-): readonly IngressProblem[] {
+function controllerProblems(ingress: Ingress, classes: readonly IngressClass[]): readonly IngressProblem[] {
+  const ingressClass = classWithoutController(ingress, classes);
+  if (ingressClass === undefined) return [];
   const { metadata, spec } = ingressClass;
-  if (!isOtherClass(ingressClass) || metadata.labels?.[appLabel] !== undefined) return [];
-  const remainingClasses = classes.filter((row) => row !== ingressClass);
-  if (!isServedIngress(ingress, remainingClasses)) return [];
   const cause = `IngressClass ${metadata.name} leaves this Ingress to ${spec?.controller}`;
   const message = `${cause}; install that, or delete the IngressClass to use the built-in controller`;
   return [{ ingress, reason: 'ControllerNotFound', message }];
@@ -54,8 +44,7 @@ function classProblems(
 ): readonly IngressProblem[] {
   const addresses = ingress.status?.loadBalancer?.ingress ?? [];
   if (addresses.length > 0 && !sameJson(addresses, ingressAddresses(service))) return [];
-  const ingressClass = servingClass(ingress, classes);
-  if (ingressClass !== undefined) return controllerProblems(ingress, ingressClass, classes);
+  if (servingClass(ingress, classes) !== undefined) return controllerProblems(ingress, classes);
   const wanted = requestedClass(ingress);
   const names = classes.map(({ metadata }) => metadata.name).sort();
   // The API server rejects a new Ingress whose field and annotation differ.

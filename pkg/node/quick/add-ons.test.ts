@@ -1,12 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { ingressControllerName, nginxControllerName } from '../../api/ingress-classes.ts';
 import { SystemClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { silentLogger } from '../../base/log.ts';
+import { SystemRandom } from '../../base/random.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { until } from '../../base/testing/until.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { metricsApiName } from '../../client/metrics-api-service.ts';
-import { apiServices, clusterRoles, deployments } from '../../client/resources.ts';
+import { apiServices, clusterRoles, deployments, ingressClasses } from '../../client/resources.ts';
 import { type ControlPlane, startControlPlane } from '../../libraries/embedded/control-plane.ts';
 import { ingressObjects } from '../../kubeadm/cluster/ingress-addon.ts';
 import { metricsWorkload } from '../../kubeadm/cluster/metrics-addon.ts';
@@ -15,7 +19,7 @@ import { ingressImage } from '../../kubeadm/config/constants.ts';
 import { completeCluster } from '../../kubeadm/config/defaults.ts';
 import { ensure } from '../../kubeadm/connections/api.ts';
 import { connectKubeconfig } from '../../cluster/readiness/admin-client.ts';
-import { ensureCurrentAddOns } from './add-ons.ts';
+import { ensureCurrentAddOns, ingressInstaller } from './add-ons.ts';
 import { grantNodeNetwork } from './node-credentials.ts';
 
 jest.setTimeout(120_000);
@@ -78,4 +82,25 @@ test('a restart with the same build writes nothing, so no admission webhook can 
   await startNode();
   plane.faults.failWrites({ status: 500 });
   await startNode();
+});
+
+test.each([
+  ['came without its controller', 'nginx', nginxControllerName],
+  ['names the built-in controller', 'contour', ingressControllerName],
+])('the ingress controller is installed for an Ingress whose class %s', async (_, name, controller) => {
+  const apiVersion = 'networking.k8s.io/v1';
+  const spec = { ingressClassName: name, defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
+  await ensure(client, { apiVersion, kind: 'IngressClass', metadata: { name }, spec: { controller } });
+  await ensure(client, { apiVersion, kind: 'Ingress', metadata: { namespace: 'default', name: 'web' }, spec });
+  const stop = new AbortController();
+  const running = ingressInstaller(client, { clock, random: new SystemRandom(), logger: silentLogger }).run(
+    stop.signal,
+  );
+  try {
+    await until('the built-in class exists', async () => (await client.list(ingressClasses)).items.length === 2);
+  } finally {
+    stop.abort(new Error('the test ended'));
+    await running;
+  }
+  expect(await readIngressImage()).toBe(ingressImage);
 });

@@ -1,5 +1,5 @@
 /** The add-ons of a quick cluster that run as pods. Both start on their first use. */
-import { isOtherClass, servingClass } from '../../api/ingress-classes.ts';
+import { builtInClass, classWithoutController, isOtherClass, servingClass } from '../../api/ingress-classes.ts';
 import { metricsResources } from '../../api/metrics-resources.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -9,6 +9,7 @@ import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { Informer } from '../../client/informer.ts';
 import { ingressClasses, ingresses } from '../../client/resources.ts';
+import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
 import { ingressObjects } from '../../kubeadm/cluster/ingress-addon.ts';
 import { metricsServerObjects } from '../../kubeadm/cluster/metrics-addon.ts';
 import { waitingForFirstUse } from '../../kubeadm/cluster/on-demand.ts';
@@ -49,6 +50,13 @@ export async function ensureCurrentAddOns(
   return waitForAddOnRollouts(client, target.clock);
 }
 
+/** The built-in controller serves such an Ingress, or reports why no controller does. */
+function needsBuiltInController(ingress: Ingress, classes: readonly IngressClass[]): boolean {
+  const ingressClass = servingClass(ingress, classes);
+  if (ingressClass === undefined || !isOtherClass(ingressClass)) return true;
+  return classWithoutController(ingress, classes) !== undefined;
+}
+
 /** Installs the ingress controller for the first Ingress that no other controller serves. */
 export function ingressInstaller(client: ApiClient, deps: ClientDependencies): Runnable {
   const name = 'ingress installer';
@@ -59,7 +67,8 @@ export function ingressInstaller(client: ApiClient, deps: ClientDependencies): R
     const waiting = informer.list().filter(({ status }) => (status.loadBalancer?.ingress ?? []).length === 0);
     if (waiting.length === 0) return;
     const { items: classes } = await client.list(ingressClasses, {}, { signal });
-    if (!classes.every(isOtherClass) || waiting.every((ingress) => servingClass(ingress, classes))) return;
+    if (classes.some(({ metadata }) => metadata.name === builtInClass)) return;
+    if (!waiting.some((ingress) => needsBuiltInController(ingress, classes))) return;
     const objects = ingressObjects({ cluster: completeCluster({}) });
     // The class comes last, because it shows that the installation is complete.
     for (const object of [...objects.filter((row) => !isClass(row)), ...objects.filter(isClass)]) {

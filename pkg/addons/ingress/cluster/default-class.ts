@@ -1,11 +1,10 @@
-import { defaultAnnotation, isOtherClass } from '../../../api/ingress-classes.ts';
+import { builtInClass, defaultAnnotation, isOtherClass } from '../../../api/ingress-classes.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { ignoreCodes } from '../../../client/client-error.ts';
 import { patchUnchanged } from '../../../client/patch-unchanged.ts';
 import { ingressClasses } from '../../../client/resources.ts';
 import type { IngressClass } from '../../../generated/types/networking-v1.ts';
 
-const builtInClass = 'coxswain';
 /** Records that the controller, and not the user, has turned the default off. It does so only once. */
 const yieldedAnnotation = 'coxswain.io/yielded-default';
 
