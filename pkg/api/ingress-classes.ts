@@ -1,5 +1,6 @@
 /** Which Ingresses Coxswain's ingress controller serves. */
-import type { Ingress, IngressClass } from '../generated/types/networking-v1.ts';
+import type { HTTPIngressPath, Ingress, IngressClass } from '../generated/types/networking-v1.ts';
+import { albScheme } from './alb-annotations.ts';
 import { traefikScheme } from './traefik-annotations.ts';
 
 /** The `spec.controller` of the IngressClasses that the controller serves. */
@@ -11,6 +12,7 @@ export const nginxControllerName = 'k8s.io/ingress-nginx';
 const controllersByClass = new Map([
   ['nginx', nginxControllerName],
   ['traefik', 'traefik.io/ingress-controller'],
+  ['alb', 'ingress.k8s.aws/alb'],
 ]);
 export const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
 /** The legacy annotation that predates IngressClass. Many charts still use it. */
@@ -32,9 +34,26 @@ export function asksForTraefik(ingress: Ingress): boolean {
   return requestedClass(ingress) === 'traefik';
 }
 
+export function asksForAlb(ingress: Ingress): boolean {
+  return requestedClass(ingress) === 'alb';
+}
+
 /** Returns the only scheme at which the controller of an Ingress's class would serve it. */
 export function onlyScheme(ingress: Ingress): 'http' | 'https' | undefined {
+  if (asksForAlb(ingress)) return albScheme(ingress);
   return asksForTraefik(ingress) ? traefikScheme(ingress) : undefined;
+}
+
+/**
+ * Whether `*` and `?` are wildcards in a path, and the rest must match exactly. AWS reads every such path in this way.
+ * An Ingress for GKE has no class, so only the end of its path shows it.
+ */
+export function isGlobPath(
+  ingress: Ingress,
+  { path = '', pathType }: Pick<HTTPIngressPath, 'path' | 'pathType'>,
+): boolean {
+  if (pathType !== 'ImplementationSpecific' || asksForNginx(ingress) || asksForTraefik(ingress)) return false;
+  return asksForAlb(ingress) || /^[^*?(]*\/\*$/.test(path);
 }
 
 export function isOtherClass({ spec }: IngressClass): boolean {
@@ -54,7 +73,7 @@ export function servingClass(ingress: Ingress, classes: readonly IngressClass[])
   const named = classes.find(({ metadata }) => metadata.name === wanted);
   const controller = controllersByClass.get(wanted);
   if (named !== undefined || controller === undefined) return named;
-  // Both serve the legacy annotation whatever the name of their IngressClass.
+  // They serve the legacy annotation whatever the name of their IngressClass.
   const isLegacy = ingress.spec?.ingressClassName === undefined;
   const upstream = isLegacy ? classes.find(({ spec }) => spec?.controller === controller) : undefined;
   return upstream ?? classes.find((row) => !isOtherClass(row));
@@ -67,7 +86,9 @@ export function servingClass(ingress: Ingress, classes: readonly IngressClass[])
 export function classWithoutController(ingress: Ingress, classes: readonly IngressClass[]): IngressClass | undefined {
   const ingressClass = servingClass(ingress, classes);
   if (ingressClass === undefined || !controllersByClass.has(requestedClass(ingress) ?? '')) return undefined;
-  return isOtherClass(ingressClass) && ingressClass.metadata.labels?.[appLabel] === undefined ? ingressClass : undefined;
+  return isOtherClass(ingressClass) && ingressClass.metadata.labels?.[appLabel] === undefined
+    ? ingressClass
+    : undefined;
 }
 
 export function isServedIngress(ingress: Ingress, classes: readonly IngressClass[]): boolean {

@@ -222,7 +222,12 @@ export type Action =
   | { readonly kind: 'limit-response-headers'; readonly bytes: number }
   | ({ readonly kind: 'limit-connections' } & ClientLimit)
   | ({ readonly kind: 'limit-requests'; readonly periodSeconds: number; readonly burst: number } & ClientLimit)
-  | { readonly kind: 'require-https'; readonly ports: HttpsPorts; readonly keepsTrailingSlash: boolean }
+  | {
+      readonly kind: 'require-https';
+      readonly status: number;
+      readonly ports: HttpsPorts;
+      readonly keepsTrailingSlash: boolean;
+    }
   | { readonly kind: 'redirect-to'; readonly status: number; readonly location: Template }
   | {
       readonly kind: 'redirect';

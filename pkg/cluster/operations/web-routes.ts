@@ -1,4 +1,5 @@
 /** Reads at which hosts and paths Ingresses and HTTPRoutes respond, whichever controller serves them. */
+import { hasAlbRedirect } from '../../api/alb-annotations.ts';
 import { appLabel, onlyScheme, requestedClass } from '../../api/ingress-classes.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
@@ -79,7 +80,7 @@ function ingressRoutes(ingress: Ingress): readonly WebRoute[] {
   const rules = spec.rules?.length ? spec.rules : [{}];
   const tlsHosts = (spec.tls ?? []).flatMap(({ hosts = [] }) => hosts);
   const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
-  const forcesTls = metadata.annotations?.[forcesTlsAnnotation] === 'true';
+  const forcesTls = metadata.annotations?.[forcesTlsAnnotation] === 'true' || hasAlbRedirect(ingress);
   const scheme = onlyScheme(ingress);
   return [...Map.groupBy(rules, ({ host = '' }) => host)].map(([host, hostRules]) => {
     const hasTls = forcesTls || tlsHosts.some((pattern) => coversHost(pattern, host));

@@ -64,7 +64,7 @@ export function forwardRules({ isNginx }: ActionOf<'forward'>, backend: Backend)
   ];
 }
 
-export function requireHttpsRules({ ports, keepsTrailingSlash }: ActionOf<'require-https'>): readonly string[] {
+export function requireHttpsRules({ status, ports, keepsTrailingSlash }: ActionOf<'require-https'>): readonly string[] {
   const uri = keepsTrailingSlash ? 'pathq' : 'pathq,regsub(/$,)';
   const location = `https://%[req.hdr(host),regsub(:\\d+$,)]%[var(txn.https_port)]%[${uri}]`;
   return [
@@ -73,7 +73,7 @@ export function requireHttpsRules({ ports, keepsTrailingSlash }: ActionOf<'requi
       .map(
         ({ http, https }) => `http-request set-var(txn.https_port) str(:${https}) if { var(txn.port) -m str ${http} }`,
       ),
-    `http-request redirect code 308 location ${word(location)} unless { ssl_fc }`,
+    `http-request redirect code ${status} location ${word(location)} unless { ssl_fc }`,
   ];
 }
 

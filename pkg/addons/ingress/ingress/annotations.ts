@@ -1,13 +1,14 @@
 import { createSecureContext } from 'node:tls';
 import { ignoredAnnotationReason, nginxAnnotations, rejectedAnnotation } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { asksForNginx } from '../../../api/ingress-classes.ts';
+import { asksForAlb, asksForNginx } from '../../../api/ingress-classes.ts';
 import { checkDns1123Subdomain } from '../../../api/names.ts';
 import { parseSnippet } from '../../../api/nginx-snippets.ts';
 import { attempt } from '../../../base/errors.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import { isPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Action, Backend, Side } from '../model.ts';
+import { isCoveredAlbAnnotation, rejectedAlbAnnotation, translateAlbAnnotations } from './alb.ts';
 import { isNginxAnnotation } from './annotation-names.ts';
 import { AnnotationValues, InvalidAnnotation, localName, validTemplate } from './annotation-values.ts';
 import { backendSettings } from './backend-annotations.ts';
@@ -63,8 +64,12 @@ export interface IngressSettings {
 const nginxBodyBytes = 1024 ** 2;
 const nginxResponseHeaderBytes = 4096;
 const traefikMiddlewares = 'traefik.ingress.kubernetes.io/router.middlewares';
-const otherControllers = /^(?:ingress\.kubernetes\.io|nginx\.org|konghq\.com|haproxy\.org|traefik\.[\w.]+)\//;
-/** These are applied, or reported by traefik.ts. */
+const otherControllers = [
+  /^(?!nginx\.)(?:[\w-]+\.)?ingress\.kubernetes\.io\//,
+  /^(?:nginx\.org|konghq\.com|haproxy\.org|traefik\.[\w.]+|networking\.gke\.io|projectcontour\.io)\//,
+  /^kubernetes\.io\/ingress\.allow-http$/,
+];
+/** These are applied, or reported by class-differences.ts. */
 const traefikPorts = /\/router\.(?:entrypoints|tls)$/;
 
 /** Ingress objects are immutable in the cache, so each is read once. */
@@ -94,10 +99,13 @@ function readOrReject(ingress: Ingress): IngressSettings {
   if (annotations[traefikMiddlewares] && !asksForNginx(ingress)) {
     return rejectedSettings(ingress, `annotation ${traefikMiddlewares}: it needs Traefik`);
   }
+  const isAlb = asksForAlb(ingress);
+  const awsAnnotation = isAlb ? rejectedAlbAnnotation(ingress) : undefined;
+  if (awsAnnotation !== undefined) return rejectedSettings(ingress, `annotation ${awsAnnotation}: it needs AWS`);
   try {
     const unsupported = rejectedAnnotation(values);
     if (unsupported !== undefined) throw new InvalidAnnotation(...unsupported);
-    return read(ingress, values);
+    return read(ingress, isAlb ? new Map([...values, ...translateAlbAnnotations(ingress)]) : values);
   } catch (err) {
     if (!(err instanceof InvalidAnnotation)) throw err;
     return rejectedSettings(ingress, err.message);
@@ -149,9 +157,11 @@ function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSett
   };
 }
 
-function otherControllerWarnings({ metadata: { annotations = {} } }: Ingress): readonly string[] {
+function otherControllerWarnings(ingress: Ingress): readonly string[] {
+  const { annotations = {} } = ingress.metadata;
   return Object.keys(annotations)
-    .filter((name) => otherControllers.test(name) && !traefikPorts.test(name) && annotations[name] !== '')
+    .filter((name) => otherControllers.some((pattern) => pattern.test(name)) && annotations[name] !== '')
+    .filter((name) => !traefikPorts.test(name) && !(asksForAlb(ingress) && isCoveredAlbAnnotation(name)))
     .map((name) => `annotation ${name} is ignored: it is for another controller; use the prefix ${annotationPrefix}`);
 }
 

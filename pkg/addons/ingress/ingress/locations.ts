@@ -1,8 +1,9 @@
 /** Turns the rules of Ingresses into matches. As in ingress-nginx, one rule can change how its whole host matches. */
 import { needsRegex } from '../../../api/ingress-annotations.ts';
-import { asksForTraefik } from '../../../api/ingress-classes.ts';
-import type { Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
+import { asksForTraefik, isGlobPath } from '../../../api/ingress-classes.ts';
+import type { HTTPIngressPath, Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
 import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
+import { escapeRegex } from '../haproxy/quoting.ts';
 import type { Match, RuleVariable } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
 
@@ -10,11 +11,13 @@ export interface IngressPath {
   readonly ingress: Ingress;
   readonly hostname: string;
   readonly path: string;
-  readonly pathType: string;
+  readonly pathType: HTTPIngressPath['pathType'];
   /** Undefined for a host that has neither paths nor a default backend. */
   readonly backend: IngressBackend | undefined;
   readonly isDefault: boolean;
 }
+
+const allPaths = { path: '/', pathType: 'Prefix' } as const;
 
 export function ruleHosts({ spec }: Ingress): readonly string[] {
   return [...new Set((spec.rules ?? []).map(({ host = '' }) => host))];
@@ -32,16 +35,13 @@ export function aliasesByHost(ingresses: readonly Ingress[]): ReadonlyMap<string
 }
 
 /** Returns the rules of an Ingress, and its default backend. */
-export function rulesOf(
-  ingress: Ingress,
-  aliases: ReadonlyMap<string, readonly string[]>,
-): readonly IngressPath[] {
+export function rulesOf(ingress: Ingress, aliases: ReadonlyMap<string, readonly string[]>): readonly IngressPath[] {
   const { isNginx } = readAnnotations(ingress);
   const { rules = [], defaultBackend } = ingress.spec;
   const namesOf = (host: string): readonly string[] => [host, ...(aliases.get(host) ?? [])];
   const pathRules = rules.flatMap(({ host = '', http }) =>
     (http?.paths ?? []).flatMap(({ path, pathType, backend }) =>
-      namesOf(host).map((hostname) => ({ ingress, hostname, path: path || '/', pathType, backend })),
+      namesOf(host).map((hostname) => ({ ingress, hostname, ...(path ? { path, pathType } : allPaths), backend })),
     ),
   );
   const servesOtherHosts = !isNginx || rules.length === 0;
@@ -49,7 +49,7 @@ export function rulesOf(
   // ingress-nginx applies the annotations to a host without paths, which is how some Ingresses redirect a host.
   const pathlessHosts = isNginx ? rules.flatMap(({ host, http }) => (host && http === undefined ? [host] : [])) : [];
   const defaultHosts = new Set((defaultBackend === undefined ? pathlessHosts : allHosts).flatMap(namesOf));
-  const defaultRule = { ingress, path: '/', pathType: 'Prefix', backend: defaultBackend };
+  const defaultRule = { ingress, ...allPaths, backend: defaultBackend };
   return [
     ...pathRules.map((rule) => ({ ...rule, isDefault: false })),
     ...[...defaultHosts].map((hostname) => ({ ...defaultRule, hostname, isDefault: true })),
@@ -76,6 +76,13 @@ export function pathPattern({ path }: IngressPath): string | undefined {
   return isPathPattern(encoded(path)) ? `^(?:${toPcre(encoded(path))})` : undefined;
 }
 
+function globMatch(glob: string): Match['path'] {
+  if (!/[*?]/.test(glob)) return { kind: 'exact', value: glob };
+  if (/^[^*?]*\*$/.test(glob)) return { kind: 'start', value: glob.slice(0, -1) };
+  const pattern = escapeRegex(glob).replaceAll('\\*', '.*').replaceAll('\\?', '.');
+  return { kind: 'regex', value: `^${pattern}$` };
+}
+
 /** Returns undefined if the path should be a regular expression, but is invalid. */
 export function pathMatch(rule: IngressPath, isRegexHost: boolean): Match['path'] | undefined {
   if (isRegexHost && !rule.isDefault) {
@@ -84,6 +91,7 @@ export function pathMatch(rule: IngressPath, isRegexHost: boolean): Match['path'
   }
   const value = encoded(rule.path);
   if (rule.pathType === 'Exact') return { kind: 'exact', value };
+  if (isGlobPath(rule.ingress, rule)) return globMatch(value);
   const isNginxText = rule.pathType === 'ImplementationSpecific' && readAnnotations(rule.ingress).isNginx;
   return { kind: isNginxText || asksForTraefik(rule.ingress) ? 'start' : 'prefix', value };
 }

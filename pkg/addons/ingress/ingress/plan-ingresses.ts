@@ -6,11 +6,11 @@ import type { Certificate, FrontendPort, HttpsPorts, Route, Stream, Template } f
 import { admissionProblems } from './nginx-admission.ts';
 import { readAnnotations } from './annotations.ts';
 import type { IngressPorts } from './auth-annotations.ts';
+import { classDifference } from './class-differences.ts';
 import { hostRoutes, respondingRoute, type UnorderedRoute } from './host-routes.ts';
 import { IngressAccess, oldestFirst } from './ingress-access.ts';
 import { aliasesByHost, ruleHosts, rulesOf, type IngressPath } from './locations.ts';
 import { ruleBackend, type RuleContext } from './rule-backend.ts';
-import { traefikProblem } from './traefik.ts';
 
 export interface IngressPlan {
   readonly routes: readonly Route[];
@@ -82,7 +82,7 @@ function oldestWith(annotation: string, hostRules: readonly IngressPath[]): Ingr
 function annotationProblems(ingress: Ingress): IngressProblem[] {
   const { warnings, rejection, canary } = readAnnotations(ingress);
   if (rejection === undefined) {
-    const difference = traefikProblem(ingress);
+    const difference = classDifference(ingress);
     return [
       ...warnings.map((message) => ({ ingress, reason: 'IgnoredAnnotation', message })),
       ...admissionProblems(ingress),

@@ -1,7 +1,7 @@
 /** What happens to a request that matches a rule, in the order in which ingress-nginx does it. */
 import { rewriteTarget } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { asksForTraefik } from '../../../api/ingress-classes.ts';
+import { asksForAlb, asksForTraefik } from '../../../api/ingress-classes.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Action, Backend, HttpsPorts } from '../model.ts';
@@ -100,9 +100,10 @@ function ruleDescription(rule: IngressPath, { snippetOwner }: RuleContext): read
 function httpsRedirect(rule: IngressPath, checks: Checks, context: RuleContext): readonly Action[] {
   const { redirectToHttps, passesTlsThrough, keepsTrailingSlash } = readAnnotations(rule.ingress);
   const needsTls = passesTlsThrough || checks.connection.length > 0;
-  const redirectsByDefault = needsTls || (!asksForTraefik(rule.ingress) && context.hasCertificate(rule));
+  const isAlb = asksForAlb(rule.ingress);
+  const redirectsByDefault = needsTls || (!isAlb && !asksForTraefik(rule.ingress) && context.hasCertificate(rule));
   if (isAcmeChallenge(rule.path) || !(redirectToHttps ?? redirectsByDefault)) return [];
-  return [{ kind: 'require-https', ports: context.httpsPorts, keepsTrailingSlash }];
+  return [{ kind: 'require-https', status: isAlb ? 301 : 308, ports: context.httpsPorts, keepsTrailingSlash }];
 }
 
 function rewrite(rule: IngressPath): readonly Action[] {

@@ -1,6 +1,6 @@
 import { needsRegex, nginxAnnotations, rewriteTarget } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { ingressControllerName, nginxControllerName, servingClass } from '../../../api/ingress-classes.ts';
+import { ingressControllerName, isGlobPath, nginxControllerName, servingClass } from '../../../api/ingress-classes.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { HTTPIngressPath, Ingress, IngressClass } from '../../../generated/types/networking-v1.ts';
 import { selects } from '../causes/destinations.ts';
@@ -58,7 +58,9 @@ function routeMistake(ingress: Ingress, route: Route, context: Context): Text | 
       `\`rewrite-target\` refers to \`${group}\`, but the path \`${path}\` has no such group, so the rest of each URL is lost.`,
       `\`rewrite-target\`이 참조하는 \`${group}\` 그룹이 \`${path}\` 경로에 없어 URL의 나머지 부분이 사라집니다.`,
     );
-  if (/[*(]/.test(path) && !isRegexHost(route.host, context))
+  const isBuiltIn = ingressClassOf(ingress, context)?.spec?.controller === ingressControllerName;
+  const isGlob = isBuiltIn && isGlobPath(ingress, route);
+  if (/[*(]/.test(path) && !isGlob && !isRegexHost(route.host, context))
     return text(
       `The path \`${path}\` is matched as literal text. Use a plain prefix, or set \`${annotationPrefix}use-regex\`.`,
       `\`${path}\` 경로는 글자 그대로 비교됩니다. 단순한 접두사를 쓰거나 \`${annotationPrefix}use-regex\`를 설정하세요.`,
