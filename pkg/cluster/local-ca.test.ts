@@ -5,16 +5,21 @@ import { once } from 'node:events';
 import { listen } from '../base/http/listen.ts';
 import { createCertificate, type CertificateRequest } from '../base/pki/certificates.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
+import { errorFromResponse } from '../client/client-error.ts';
 import type { Secret } from '../generated/types/core-v1.ts';
-import { provideLocalCa, writeIngressCa } from './local-ca.ts';
+import { installIngressCa, provideLocalCa, writeIngressCa } from './local-ca.ts';
 
 const newHome = () => ({ XDG_STATE_HOME: temporaryDirectory('coxswain-ca-') });
 
 /** Has at most one Secret. */
-function recordingClient() {
+function recordingClient(...failures: Error[]) {
   const writes: Secret[] = [];
   const get = async () => writes.at(-1);
-  const patch = async (_resource: unknown, _key: unknown, { body }: { body: Secret }) => writes.push(body);
+  const patch = async (_resource: unknown, _key: unknown, { body }: { body: Secret }) => {
+    const failure = failures.shift();
+    if (failure !== undefined) throw failure;
+    writes.push(body);
+  };
   return { writes, client: { get, patch } as never };
 }
 
@@ -77,4 +82,20 @@ test("a cluster keeps its CA, unless that descends from another user's", async (
   expect(writes).toHaveLength(1);
   await writeIngressCa(client, await provideLocalCa(newHome()));
   expect(writes).toHaveLength(2);
+});
+
+test('the CA waits for a webhook that is not up yet', async () => {
+  const { writes, client } = recordingClient(errorFromResponse(500, 'failed calling webhook', undefined));
+  await writeIngressCa(client, await provideLocalCa(newHome()));
+  expect(writes).toHaveLength(1);
+});
+
+test('a policy that denies the Secret is the cause of the failure', async () => {
+  const { client } = recordingClient(errorFromResponse(403, 'denied by no-secrets', undefined));
+  const written = writeIngressCa(client, await provideLocalCa(newHome()));
+  await expect(written).rejects.toThrow(/Secret kube-system\/ingress-ca: .*denied by no-secrets/);
+});
+
+test('a cluster in a directory of its own starts without a home directory', async () => {
+  await expect(installIngressCa('/nonexistent', { XDG_STATE_HOME: '/dev/null' })).resolves.toBeUndefined();
 });

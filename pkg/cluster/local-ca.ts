@@ -6,11 +6,13 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ingressCaSecret, localSuffixes } from '../api/local-hosts.ts';
+import { advice, coxswain } from '../base/advice.ts';
+import { type Clock, sleep, SystemClock } from '../base/clock.ts';
 import { keyPairErrors } from '../base/crypto/key-pair.ts';
-import { ignoreErrno } from '../base/errors.ts';
+import { errorMessage, ignoreErrno } from '../base/errors.ts';
 import { createServerCa, type KeyPair, type ServerCaRequest } from '../base/pki/certificates.ts';
 import type { ApiClient } from '../client/api-client.ts';
-import { readOrUndefined } from '../client/client-error.ts';
+import { hasCode, readOrUndefined } from '../client/client-error.ts';
 import { secrets } from '../client/resources.ts';
 import { clustersDirectory } from './home-directories.ts';
 import type { Environment } from './host/host-user.ts';
@@ -20,7 +22,12 @@ import { connectAdmin } from './readiness/admin-client.ts';
 const dayMs = 24 * 3_600_000;
 const lifetimeMs = 20 * 365 * dayMs;
 /** An admission webhook or an encryption plugin may not be up yet. */
-const requestOptions = { deadlineMs: 5_000 };
+const retryMsMax = 60_000;
+const retryIntervalMs = 1_000;
+/** A webhook has ten seconds by default. */
+const requestOptions = { deadlineMs: 15_000 };
+
+type Client = Pick<ApiClient, 'get' | 'patch'>;
 
 /** Trust stores tell CAs apart by their names, so each name has its time. */
 function caRequest(title: string): ServerCaRequest {
@@ -70,7 +77,7 @@ export async function provideLocalCa(env: Environment): Promise<KeyPair> {
 }
 
 /** Writes nothing if the cluster's CA descends from `root`. A restored cluster can have that of another user. */
-export async function writeIngressCa(client: Pick<ApiClient, 'get' | 'patch'>, root: KeyPair): Promise<void> {
+async function writeSecret(client: Client, root: KeyPair): Promise<void> {
   const encode = (pem: string): string => Buffer.from(pem).toString('base64');
   const stored = await readOrUndefined(client.get(secrets, ingressCaSecret, requestOptions));
   if (stored?.data?.['ca.crt'] === encode(root.certPem)) return;
@@ -81,7 +88,37 @@ export async function writeIngressCa(client: Pick<ApiClient, 'get' | 'patch'>, r
   await client.patch(secrets, ingressCaSecret, patch, requestOptions);
 }
 
-export async function installIngressCa(stateDirectory: string, env: Environment): Promise<void> {
+/** Gives a cluster its CA. It waits for an API server that cannot write Secrets yet, but not for one that refuses. */
+export async function writeIngressCa(
+  client: Client,
+  root: KeyPair,
+  clock: Clock = new SystemClock(),
+  signal?: AbortSignal,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + retryMsMax;
+  for (;;) {
+    try {
+      return await writeSecret(client, root);
+    } catch (cause) {
+      if (hasCode(cause, 'forbidden', 'invalid', 'unauthorized') || clock.monotonicMs() >= deadlineMs) {
+        const { namespace, name } = ingressCaSecret;
+        const problem = `cannot write the Ingresses' CA to the Secret ${namespace}/${name}: ${errorMessage(cause)}`;
+        const fix = advice`let the cluster's webhooks and policies admit that Secret, and run ${coxswain('start')}`;
+        throw new ClusterError('command-failed', problem, fix, { cause });
+      }
+    }
+    await sleep(clock, retryIntervalMs);
+    signal?.throwIfAborted();
+  }
+}
+
+/** A user who cannot write to the home directory has no CA that a client could trust, so the cluster needs none. */
+export async function installIngressCa(stateDirectory: string, env: Environment, signal?: AbortSignal): Promise<void> {
+  const root = await provideLocalCa(env).catch((err: unknown) => {
+    if (existsSync(rootDirectory(env))) throw err;
+    return ignoreErrno('EACCES', 'EPERM', 'EROFS', 'ENOTDIR')(err);
+  });
+  if (root === undefined) return;
   using client = connectAdmin(stateDirectory);
-  await writeIngressCa(client, await provideLocalCa(env));
+  await writeIngressCa(client, root, new SystemClock(), signal);
 }

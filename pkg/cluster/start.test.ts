@@ -112,3 +112,10 @@ test.each(casesOf('start', 'reset'))('%s keeps the cluster after a %s at "%s"', 
   expect(cluster.record).toEqual(isRecorded ? changed : record);
   expect([existsSync(cluster.stateDirectory), running.size]).toEqual([true, 1]);
 });
+
+test('a start fails if the cluster cannot get its CA', async () => {
+  const installIngressCa = () => Promise.reject(new Error('denied'));
+  const host = { ...quietHost((context) => fakeBackend(context, running)), installIngressCa };
+  const cluster = new LocalCluster(path.join(root, 'new'), host, { kubernetesVersion: '1.36' });
+  await expect(cluster.start()).rejects.toThrow('denied');
+});

@@ -94,15 +94,9 @@ async function publishPorts(run: PlanRun): Promise<void> {
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
-/** The cluster also works without the CA. */
 async function provideIngressCa({ stateDirectory, plan, host }: PlanRun): Promise<void> {
   if (plan.spec.disable.includes('ingress')) return;
-  try {
-    await host.installIngressCa?.(stateDirectory, host.env);
-  } catch (err) {
-    const fix = err instanceof ClusterError ? err.advice : advice`run ${coxswain('start')} to try again`;
-    warn(host, [advice`the local CA may not sign the Ingresses' certificate: ${errorMessage(err)}; ${fix}`]);
-  }
+  await host.installIngressCa?.(stateDirectory, host.env, host.signal);
 }
 
 /** Records the settings and the version that the cluster really has. */

@@ -14,7 +14,7 @@ import type { MigrateDisks } from '../saved/open-cluster.ts';
 export interface ClusterHost extends Installation, ShutdownHost {
   readonly backendOf: (context: BackendContext) => Promise<ClusterBackend>;
   /** Only the user's own host has the local CA. The container of the docker driver does not. */
-  readonly installIngressCa?: (stateDirectory: string, env: Environment) => Promise<void>;
+  readonly installIngressCa?: (stateDirectory: string, env: Environment, signal?: AbortSignal) => Promise<void>;
   readonly env: Environment;
   readonly progress: Progress;
   /** Interrupts a command that creates or starts a cluster. */
