@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { aboutCluster, advice, coxswain } from '../../../pkg/base/advice.ts';
 import { readDuration } from '../../../pkg/base/duration.ts';
+import { defaultKubernetesVersion, kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/model/contracts/cluster-error.ts';
 import { apiPort, kindHostname } from '../../../pkg/cluster/model/contracts/topology.ts';
@@ -11,6 +12,7 @@ import { fullImageName } from '../../../pkg/cluster/images/oci/layout-index.ts';
 import { archivePrefix, enginePrefix, inspectEngineImage } from '../../../pkg/cluster/images/sources/image-source.ts';
 import type { LocalCluster } from '../../../pkg/cluster/cluster.ts';
 import type { Clusters } from '../../../pkg/cluster/clusters.ts';
+import type { ClusterSpec } from '../../../pkg/cluster/model/settings/cluster-spec.ts';
 import { readConfigFile } from '../../../pkg/cluster/model/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/model/settings/kind-config.ts';
 import { choiceOf, withSource } from '../../../pkg/cluster/model/settings/spec-values.ts';
@@ -73,6 +75,21 @@ async function connectContainers(name: string, session: Session): Promise<void> 
   if (docker !== undefined) await joinKindNetwork(new EngineCommand(docker), [name], session);
 }
 
+/** A file without an image was written for the default version of its time, and its programs need the APIs of that. */
+async function withVersionOfApis(spec: ClusterSpec, session: Session): Promise<ClusterSpec> {
+  const flags = spec.extraArgs?.filter(({ name }) => name === 'runtime-config') ?? [];
+  if (spec.kubernetesVersion !== undefined || flags.length === 0) return spec;
+  // Loaded on demand: it imports the table of all kinds.
+  const { removedApi } = await import('../../../pkg/api/features/removed-settings.ts');
+  const api = removedApi(flags, defaultKubernetesVersion);
+  if (api === undefined) return spec;
+  const kubernetesVersion = kubernetesVersions.findLast((version) => removedApi(flags, version) === undefined);
+  session.warn(
+    `using Kubernetes ${kubernetesVersion}, because ${defaultKubernetesVersion} no longer has the API ${api}`,
+  );
+  return { ...spec, kubernetesVersion };
+}
+
 async function createCluster(line: CommandLine, session: Session): Promise<void> {
   const file = line.text('config');
   const wait = line.text('wait');
@@ -96,7 +113,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   const cluster = clusters.directoryOf(name);
   const request = {
     cluster,
-    spec,
+    spec: from === undefined ? await withVersionOfApis(spec, session) : spec,
     from,
     profile: profiles.kind,
     directories: config.directories,

@@ -24,12 +24,19 @@ function versionsBefore(version: KubernetesVersion): readonly KubernetesVersion[
   return kubernetesVersions.filter((other) => !isAtLeast(other, version));
 }
 
-/** Returns why a version rejects the settings, if it does. */
-function objection({ flags, check }: VersionedSettings, version: KubernetesVersion): string | undefined {
+/** Returns the first API that the flags turn on, and that only earlier versions have. */
+export function removedApi(flags: readonly FlagValue[], version: KubernetesVersion): string | undefined {
   for (const [api, value] of pairsOfFlag(flags, 'runtime-config')) {
     const isRemoved = !servesApi(version, api) && versionsBefore(version).some((earlier) => servesApi(earlier, api));
-    if (value !== 'false' && isRemoved) return `Kubernetes ${version} no longer has the API ${api}`;
+    if (value !== 'false' && isRemoved) return api;
   }
+  return undefined;
+}
+
+/** Returns why a version rejects the settings, if it does. */
+function objection({ flags, check }: VersionedSettings, version: KubernetesVersion): string | undefined {
+  const api = removedApi(flags, version);
+  if (api !== undefined) return `Kubernetes ${version} no longer has the API ${api}`;
   try {
     readFeatures(pairsOfFlag(flags, 'feature-gates'), version);
     check?.(version);
