@@ -11,11 +11,11 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
 const unescaped = (text: string): string => text.replace(/\\(["'\\nrt])/g, (_, code: string) => escapes[code] ?? code);
 
-/** There is no cache, responses are never buffered, and backends get HTTP/1.1. */
+/** There is no cache, responses are never buffered, backends get HTTP/1.1, and clients read a body with any framing. */
 function hasNoEffect({ name, args }: Directive): boolean {
   return (
     ['proxy_cache_bypass', 'proxy_no_cache', 'proxy_buffering', 'proxy_request_buffering'].includes(name) ||
-    ['access_log', 'log_not_found'].includes(name) ||
+    ['access_log', 'log_not_found', 'chunked_transfer_encoding'].includes(name) ||
     ['proxy_http_version 1.1', 'proxy_cache off', 'proxy_redirect off'].includes([name, ...args].join(' '))
   );
 }
