@@ -51,6 +51,7 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
     ingress('pair-https', { [entryPoints]: 'websecure' }, { host: 'pair' });
     ingress('pair-overlap', {}, { host: 'pair' });
     ingress('prefix', {}, { path: '/cart' });
+    ingress('slash', {}, { path: '/cart/' });
     ingress('rewrite', { 'nginx.ingress.kubernetes.io/rewrite-target': '/' }, { path: '/cart' });
     ingress('other', { [entryPoints]: 'web' }, { ingressClassName: 'coxswain' });
     await rig.start();
@@ -75,6 +76,11 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
   test('a prefix need not end at a slash', async () => {
     expect(await cases.status('prefix', { path: '/cartoon' })).toBe(200);
     expect(await cases.status('prefix', { path: '/car' })).toBe(404);
+  });
+
+  test('a prefix that ends with a slash needs it', async () => {
+    expect(await cases.status('slash', { path: '/cart/' })).toBe(200);
+    expect(await cases.status('slash', { path: '/cart' })).toBe(404);
   });
 
   test('events name only what differs from Traefik', async () => {

@@ -99,6 +99,7 @@ const prefixKey = ({ kind, value }: Match['path']): string => (kind === 'start' 
 
 function coversPath({ path: outer }: Match, { path: inner }: Match): boolean {
   if (outer.kind === 'exact') return inner.kind === 'exact' && inner.value === outer.value;
+  if (outer.kind === 'start' && inner.kind === 'exact') return inner.value.startsWith(outer.value);
   return prefixKey(inner).startsWith(prefixKey(outer));
 }
 
@@ -106,9 +107,17 @@ function isUnconditional({ scheme, method, headers = [], query = [], cookies = [
   return scheme === undefined && method === undefined && headers.length + query.length + cookies.length === 0;
 }
 
+/** The lookup adds a slash, so `/cart` would find the start `/cart/`, unless it has a row of its own. */
+function withExcludedPath(match: Match): readonly Match[] {
+  const { kind, value } = match.path;
+  if (kind !== 'start' || value === '/' || !value.endsWith('/')) return [match];
+  return [match, { path: { kind: 'exact', value: value.slice(0, -1) } }];
+}
+
 function distinctPaths(routes: readonly Route[]): readonly Match[] {
   const keyOf = ({ path }: Match): string => (path.kind === 'exact' ? `=${path.value}` : prefixKey(path));
-  return [...new Map(routes.map(({ match }) => [keyOf(match), match])).values()];
+  const matches = routes.flatMap(({ match }) => withExcludedPath(match));
+  return [...new Map(matches.map((match) => [keyOf(match), match])).values()];
 }
 
 /** The candidate routes, up to the first one that always matches. */
