@@ -84,6 +84,7 @@ async function setUp(): Promise<TranscriptCommands> {
     coxswain,
     kind: (args) => coxswain(['kind', ...args]),
     docker: (args) => coxswain(['kind', '__docker', '/usr/bin/docker', ...args]),
+    'docker-without-engine': (args) => coxswain(['kind', '__docker-builder', '/usr/bin/docker', ...args]),
     library: ([options = '', action]) =>
       host.run(async () => {
         const { startCluster } = await import('../../pkg/libraries/start-cluster/start-cluster.ts');

@@ -35,10 +35,7 @@ export function kindScript(platform: string, node: string, command: string): rea
 }
 
 /** The commands of docker that a cluster's builder can serve. */
-export const imageCommands: readonly string[] = [
-  ...['build', 'buildx', 'builder', 'image', 'images', 'tag', 'rmi', 'history'],
-  ...['pull', 'push', 'save', 'load', 'login', 'logout'],
-];
+const imageCommands = 'build buildx builder image images tag rmi history pull push save load'.split(' ');
 
 /**
  * Returns a script that passes commands to the next docker in PATH. Only those that can concern a node, or that need the
@@ -47,7 +44,7 @@ export const imageCommands: readonly string[] = [
 export function dockerScript(node: string, command: string): string {
   return `#!/bin/sh
 # ${marker}
-set -f; docker= IFS=:
+set -f; docker= handler=__docker IFS=:
 for directory in $PATH; do
   file=$directory/docker
   [ -f "$file" ] && [ -x "$file" ] || continue
@@ -60,11 +57,14 @@ case "$1 $2" in
   'stop '* | 'kill '* | 'start '* | 'restart '* | 'pause '* | 'unpause '* | 'rm '* | 'update '* | 'stats '*) ;;
   'top '* | 'attach '* | 'wait '* | 'rename '* | 'commit '* | 'export '* | 'diff '*) ;;
   ${imageCommands.map((name) => `'${name} '*`).join(' | ')})
-    if [ -n "$docker" ] && "$docker" version < /dev/null > /dev/null 2>&1; then exec "$docker" "$@"; fi ;;
+    if [ -n "$docker" ] && "$docker" version < /dev/null > /dev/null 2>&1; then exec "$docker" "$@"; fi
+    handler=__docker-builder ;;
+  # These need no engine, but a host without a client gets the builder's.
+  'login '* | 'logout '*) [ -z "$docker" ] || exec "$docker" "$@"; handler=__docker-builder ;;
   *) case $* in *container:*) ;; *) [ -z "$docker" ] || exec "$docker" "$@" ;; esac ;;
 esac
 ${nodeLines(node).join('\n')}
-exec "$node" ${shellArgument(command)} kind __docker "$docker" "$@"
+exec "$node" ${shellArgument(command)} kind "$handler" "$docker" "$@"
 `;
 }
 

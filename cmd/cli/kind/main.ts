@@ -8,6 +8,7 @@ import { commandHelp, twoColumns } from '../help.ts';
 import { Session } from '../session.ts';
 import { kindActions, kindVersion } from './actions.ts';
 import { kindCommands, type KindCommand } from './commands.ts';
+import { runOnBuilder } from './docker/builder-fallback.ts';
 import { runDocker } from './docker/main.ts';
 import { installKind, pathWarning } from './install.ts';
 
@@ -57,8 +58,11 @@ function printCompletions(words: readonly string[]): void {
 
 async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Session): Promise<void> {
   if (/^--(install|docker)(=|$)/.test(argv[0] ?? '')) return install(argv);
-  if (argv[0] === '__docker')
-    return void (process.exitCode = await runDocker(argv[1] ?? '', argv.slice(2), sessionFor(false)));
+  if (argv[0] === '__docker' || argv[0] === '__docker-builder') {
+    const handler = argv[0] === '__docker' ? runDocker : runOnBuilder;
+    process.exitCode = await handler(argv[1] ?? '', argv.slice(2), sessionFor(false));
+    return;
+  }
   if (argv[0] === '__complete') return printCompletions(argv.slice(1));
   if (argv[0] === '--version') return void process.stdout.write(`kind version ${kindVersion}\n`);
   const words = withoutEmptyValues(argv).map((word, at) => (at === 0 && word === 'help' ? '--help' : word));

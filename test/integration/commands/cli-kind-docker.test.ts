@@ -56,6 +56,27 @@ test.each([
   expect(bash(script)).toEqual({ status: 1, stdout: '', stderr: expect.stringContaining(advice) as string });
 });
 
+test('an engine that responds gets the image commands', () => {
+  expect(bash('docker build -t app .')).toEqual({ status: 0, stdout: 'engine: build -t app .\n', stderr: '' });
+});
+
+describe('without an engine', () => {
+  /** Returns the calls of a client that reaches no engine. */
+  function clientCalls(command: string): string {
+    mkdirSync(path.join(root, 'client'), { recursive: true });
+    writeFileSync(path.join(root, 'client/docker'), '#!/bin/sh\necho "$*" >> calls\nexit 1\n', { mode: 0o755 });
+    return bash(`: > calls; PATH=$PWD/bin:$PWD/client:$PATH; ${command}; cat calls`).stdout;
+  }
+
+  test('an image command looks for one only once', () => {
+    expect(clientCalls('XDG_STATE_HOME=$PWD/empty docker build .')).toBe('version\nbuild .\n');
+  });
+
+  test.each(['login -u me registry.test', 'logout', 'run app'])('docker %s goes straight to the client', (words) => {
+    expect(clientCalls(`docker ${words}`)).toBe(`${words}\n`);
+  });
+});
+
 test('the installation never replaces docker', () => {
   expect(bash('kind --install engine --docker').status).toBe(1);
   expect(readFileSync(path.join(root, 'engine/docker'), 'utf8')).toBe(engine);

@@ -5,7 +5,6 @@ import { setNodeLink } from '../../../../pkg/cluster/operations/running-node.ts'
 import { parseCommandLine, type CommandLine, type FlagRow } from '../../command-line.ts';
 import type { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
-import { needsBuilder, runOnBuilder } from './builder-fallback.ts';
 import { printToStdout, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
 import { EngineCommand } from './engine-command.ts';
 import { formatDockerNetwork, formatObject } from './format.ts';
@@ -155,7 +154,6 @@ const handlers: Readonly<Record<DockerCommand, DockerHandler>> = {
 export async function runDocker(file: string, argv: readonly string[], session: Session): Promise<number> {
   const engine = new EngineCommand(file);
   const [command, words] = commandOf(argv);
-  if (await needsBuilder(engine, command)) return runOnBuilder(engine, argv, session);
   const containers = nodeContainers(session);
   const line =
     containers.length > 0 && Object.hasOwn(handlers, command) ? parse(command as DockerCommand, words) : undefined;
