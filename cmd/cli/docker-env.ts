@@ -1,7 +1,9 @@
 /** `coxswain docker-env`. */
 import path from 'node:path';
+import { errorMessage } from '../../pkg/base/errors.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
+import { rememberDockerEnv } from '../../pkg/cluster/docker-env-records.ts';
 import { LocalCluster } from '../../pkg/cluster/cluster.ts';
 import type { ClusterHost } from '../../pkg/cluster/drivers/backend.ts';
 import { Progress } from '../../pkg/cluster/model/contracts/progress.ts';
@@ -50,10 +52,22 @@ export async function builderVariables(
   return { ...activatingVariables(original, socket), ...(PATH !== host.env['PATH'] && { PATH }) };
 }
 
+/** A cluster in a directory of the user's choice also works with a read-only home directory. */
+async function remember({ stateDirectory, spec }: LocalCluster, { env }: ClusterHost, session: Session): Promise<void> {
+  try {
+    await rememberDockerEnv({ stateDirectory, driver: spec.driver }, { cacheBytesMax: buildCacheLimit(env) }, env);
+  } catch (err) {
+    session.warn(`the variables will not outlast this cluster: ${errorMessage(err)}`);
+  }
+}
+
 async function changedVariables(line: CommandLine, session: Session): Promise<Environment> {
   if (line.boolean('unset') === true) return restoringVariables(process.env);
   const { cluster, host } = selectCluster(line, session, line.args[0]);
-  return builderVariables(cluster, host, session);
+  const variables = await builderVariables(cluster, host, session);
+  // No later cluster gets the directory of a temporary one.
+  if (cluster.record?.owner === undefined) await remember(cluster, host, session);
+  return variables;
 }
 
 export const dockerEnv: Action = async (line, session) => {

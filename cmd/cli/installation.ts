@@ -1,6 +1,7 @@
 /** Commands that report on the host and the installation. */
 import { advice, type Advice, coxswain, formatAdvice } from '../../pkg/base/advice.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
+import { forgetAllDockerEnvs } from '../../pkg/cluster/docker-env-records.ts';
 import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
 import { StorePool, userStoresDirectory } from '../../pkg/cluster/builder/store/store-pool.ts';
 import { clustersDirectory } from '../../pkg/cluster/home-directories.ts';
@@ -70,6 +71,7 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
   if (line.boolean('all') === true && (await removeLocalCa(process.env))) {
     session.print('Deleted the local CA. If you have trusted it, remove it from your trust stores.');
   }
+  if (line.boolean('all') === true) await forgetAllDockerEnvs(process.env);
   const stores = await new StorePool(userStoresDirectory(process.env)).prune();
   if (stores.inUse > 0) session.print('Kept the build cache that a running build uses.');
   else if (stores.removed > 0) session.print('Removed the build cache that your clusters share.');

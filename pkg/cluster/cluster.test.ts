@@ -1,10 +1,13 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { type Advice, formatAdvice } from '../base/advice.ts';
+import { rememberDockerEnv } from './docker-env-records.ts';
 import type { BackendContext, ClusterBackend } from './drivers/backend.ts';
 import { NamespacesBackend } from './drivers/namespaces/backend/namespaces-backend.ts';
 import type { CompleteSpec } from './model/settings/cluster-spec.ts';
 import { plannedNodes } from './model/settings/resolve.ts';
 import { layoutOf, sandboxFiles, sandboxOf, stateFiles } from './model/state/layout.ts';
+import { forwardingService } from './service/cluster-service.ts';
 import { fakeBackend, ownRecord, quietHost, startedCluster } from './testing/fake-backend.ts';
 import { FakeNode } from './testing/fake-node.ts';
 import { LocalCluster } from './cluster.ts';
@@ -85,4 +88,32 @@ test('a deletion with a time limit stops only the pods that can write to the hos
     expect(node.commands).toEqual(readOnly ? [] : ['coxswain internal stop-pods']);
     expect([stop.mock.calls, print.mock.calls]).toEqual([[], []]);
   }
+});
+
+describe.each(['namespaces', 'docker'] as const)('after docker-env with the %s driver', (driver) => {
+  async function setUp(openBuilder: () => Promise<unknown>) {
+    const env = { XDG_STATE_HOME: directory };
+    const stateDirectory = `${directory}/dev`;
+    await rememberDockerEnv({ stateDirectory, driver }, { cacheBytesMax: 7 }, env);
+    const operate = jest.fn(openBuilder);
+    const print = jest.fn<void, [Advice]>();
+    const host = { ...hostWith(() => ({ connect: async () => forwardingService(operate) })), env, print };
+    const clusterIn = (name: string): LocalCluster => new LocalCluster(`${directory}/${name}`, host, { driver });
+    return { clusterIn, operate, print };
+  }
+
+  test('only a new cluster in the same directory opens its builder', async () => {
+    const { clusterIn, operate } = await setUp(async () => undefined);
+    await clusterIn('other').start();
+    expect(operate).not.toHaveBeenCalled();
+    await clusterIn('dev').start();
+    await clusterIn('dev').start();
+    expect(operate.mock.calls).toEqual([['openBuilder', { cacheBytesMax: 7 }, undefined]]);
+  });
+
+  test('a builder that cannot open does not fail the creation', async () => {
+    const { clusterIn, print } = await setUp(() => Promise.reject(new Error('no mirror')));
+    await clusterIn('dev').start();
+    expect(print.mock.calls.map(([text]) => formatAdvice(text))).toContainEqual(expect.stringContaining('no mirror'));
+  });
 });

@@ -50,6 +50,7 @@ import { reportFullDisk } from './model/state/disk-full.ts';
 import { profiles } from './model/settings/profiles.ts';
 import { isOfflineEnvironment, type HostMount } from './model/config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from './readiness/wait-for-pods.ts';
+import { rememberedDockerEnv } from './docker-env-records.ts';
 import type { LoadLayout } from './builder/build-request.ts';
 import { callOperation, forwardingService, type OperationName, operationRules } from './service/cluster-service.ts';
 import { runPlan } from './start.ts';
@@ -288,12 +289,25 @@ export class LocalCluster {
     const backend = await this.open(plan.spec);
     const run = { stateDirectory, plan, request, observed, backend, host };
     const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.discard(options));
+    if (observed.state === 'none' || record?.isComplete !== true) await this.#resumeDockerEnv(plan.spec);
     // The upgrade of a running cluster may be what repairs its workloads.
     const mayBeRepaired = action === 'upgrade' && observed.state === 'running';
     if (notReady !== undefined && !mayBeRepaired) throw new WorkloadsNotReadyError(notReady);
     // A cluster whose containers were removed still has its record, and its data.
     const foundState = observed.state === 'none' && plan.existing !== undefined ? 'stopped' : observed.state;
     return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice, foundState };
+  }
+
+  /** Serves the shells that have the variables of a deleted cluster. The new one also works without its builder. */
+  async #resumeDockerEnv({ driver }: CompleteSpec): Promise<void> {
+    const settings = rememberedDockerEnv({ stateDirectory: this.stateDirectory, driver }, this.#host.env);
+    if (settings === undefined) return;
+    try {
+      await this.service.openBuilder(settings);
+    } catch (err) {
+      const fix = advice`run ${coxswain('docker-env')} to try again`;
+      this.#host.print(advice`Warning: cannot open the builder: ${errorMessage(err)}; ${fix}`);
+    }
   }
 
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */

@@ -188,10 +188,9 @@ describe('a cluster of kind', () => {
     expect((await developer.run(['kind', 'load', 'docker-image', 'operator:2'])).code).toBe(1);
   });
 
-  test('the variables of docker-env survive the deletion and creation of the cluster', async () => {
-    await shell(
-      `kind delete cluster; kind create cluster; docker version; docker build -t again:1 ${project('again')}`,
-    );
+  test('the variables of docker-env survive the deletion and creation of the cluster in another shell', async () => {
+    await shell(`(eval "$(coxswain docker-env --unset)"; kind delete cluster; kind create cluster)
+      docker version; docker build -t again:1 ${project('again')}`);
     expect(await developer.podOutput('again:1', undefined, 'kind-control-plane')).toBe('again');
   });
 
