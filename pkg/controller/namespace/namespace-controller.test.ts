@@ -10,3 +10,23 @@ test('a namespace that was stuck for long goes within seconds of its last finali
   const released = await runScript('namespace-controller', { steps, seconds: 1010 });
   expect(released.server.get(namespaces, 'default')).toBeUndefined();
 });
+
+async function existsAfter(seconds: number, manager: string, labels = {}): Promise<boolean> {
+  const metadata = { labels, managedFields: [{ manager }] };
+  const steps = { 0: inOrder(change(namespaces, 'default', { metadata }), remove(namespaces, 'default')) };
+  const { server } = await runScript('namespace-controller', { steps, seconds });
+  return server.get(namespaces, 'default') !== undefined;
+}
+
+test.each([
+  ['kubectl', {}],
+  ['kubectl-client-side-apply', {}],
+  ['kubectl-create', { app: 'web' }],
+])('a namespace from a manifest of %s gives "kubectl delete -f" five seconds', async (manager, labels) => {
+  expect(await existsAfter(3, manager, labels)).toBe(true);
+  expect(await existsAfter(7, manager, labels)).toBe(false);
+});
+
+test.each(['kubectl-create', 'operator'])('another namespace of %s goes at once', async (manager) => {
+  expect(await existsAfter(3, manager)).toBe(false);
+});

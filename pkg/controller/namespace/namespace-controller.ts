@@ -7,6 +7,7 @@ import type { Namespace } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
 import { deletionConditions } from './deletion-conditions.ts';
+import { remainingDelayMs } from './manifest-delay.ts';
 import { type ContentProgress, deleteContent, isStillBlocked } from './namespace-content.ts';
 import { sameTyped } from '../../base/same-json.ts';
 
@@ -64,6 +65,8 @@ class NamespaceController {
     if (namespace?.metadata.uid !== cached.metadata.uid || !namespace.spec?.finalizers?.includes(finalizer)) {
       return undefined;
     }
+    const delayMs = remainingDelayMs(namespace, clock.nowMs());
+    if (delayMs > 0) return { requeueAfterMs: delayMs };
     const progress = await deleteContent(client, name, signal);
     const conditions = deletionConditions(namespace.status?.conditions ?? [], progress, clock.nowMs());
     const updated = await writeConditions(this.#context, namespace, conditions, signal);
