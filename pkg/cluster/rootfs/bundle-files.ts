@@ -87,22 +87,27 @@ export async function replaceNodeCommands(directory: string, fill: (target: stri
   await rename(`${directory}.new`, directory);
 }
 
+/** A trained code cache has a directory of its own. An installed archive has it only there, from its node package. */
+async function commandsDirectory(cache: string, bundle: string): Promise<string> {
+  const names = commandFiles(bundle).map((file) => path.basename(file));
+  const isCodeCache = (name: string): boolean => name.endsWith('.cache');
+  const id = createHash('sha256')
+    .update(path.basename(realpathSync(currentRootfs(cache))))
+    .update((await bundleRelease(bundle)) ?? (await readFile(bundle)))
+    .update(names.filter((name) => !isCodeCache(name)).join(' '))
+    .digest('hex');
+  const untrained = path.join(cache, `commands-${id.slice(0, 12)}`);
+  const trained = `${untrained}_trained`;
+  return names.some(isCodeCache) || existsSync(trained) ? trained : untrained;
+}
+
 /**
  * Returns the cache's copy of the commands, with code caches that the nodes' Node.js has written. Nodes and images get
  * hard links to these files.
  */
 export async function provideNodeCommands(cacheDirectory: string, bundle: string): Promise<NodeCommands> {
   const cache = path.resolve(cacheDirectory);
-  const id = createHash('sha256')
-    .update(path.basename(realpathSync(currentRootfs(cache))))
-    .update((await bundleRelease(bundle)) ?? (await readFile(bundle)))
-    .update(
-      commandFiles(bundle)
-        .map((file) => path.basename(file))
-        .join(' '),
-    )
-    .digest('hex');
-  const directory = path.join(cache, `commands-${id.slice(0, 12)}`);
+  const directory = await commandsDirectory(cache, bundle);
   await replaceNodeCommands(directory, (target) => compileCommands(cache, bundle, target));
   const copy = path.join(directory, 'coxswain.cjs');
   return { bundle: copy, files: commandFiles(copy) };
