@@ -67,7 +67,7 @@ test('a container gets every volume of that file back, at its own path', async (
   expect(await restoredFiles(await openOn('node-1', file))).toEqual(original);
 });
 
-test.each(['29933703', '792c2856', '456152e0'])(
+test.each(['29933703', '792c2856', '456152e0', 'ece46db3'])(
   "a container gets the volumes of a quick cluster of %s, but none of its node's own files",
   async (release) => {
     const files = await restoredFiles(await openOn('m-k8s', path.join(stores, release, 'quick-cluster.tar')));

@@ -77,11 +77,28 @@ test.each([
   await run(`coxswain create sample --from "${directory}/${sample}.tar"`);
   await expectSavedNote();
   await expectRollbackToSample(`${directory}/checkpoint-${sample}`, nodes);
+  await expectStartWithRecord(`${directory}/coxswain-${sample}.json`, nodes);
+});
+
+test.each([
+  ['cluster', ['m-k8s', 'w1-k8s']],
+  ['quick-cluster', ['m-k8s']],
+])("the %s of release 4.0.0 also keeps a container's own files in its checkpoint", async (sample, nodes) => {
+  const directory = '$SAMPLES/../ece46db3';
+  await run(`coxswain create sample --from "${directory}/${sample}.tar"`);
+  await expectSavedNote();
+  await expectRollbackToSample(`${directory}/checkpoint-${sample}`, nodes);
+  const files = await run('coxswain kubectl -n sample exec deploy/web -- cat /own.txt /dev/shm/memory.txt');
+  expect(files).toBe('written before the checkpoint\n'.repeat(2));
+  await expectStartWithRecord(`${directory}/coxswain-${sample}.json`, nodes);
+});
+
+async function expectStartWithRecord(record: string, nodes: readonly string[]): Promise<void> {
   await run(`coxswain stop sample
-    sed "s|/home/user|$PWD|" "${directory}/coxswain-${sample}.json" > coxswain/clusters/sample/coxswain-cluster.json
+    sed "s|/home/user|$PWD|" "${record}" > coxswain/clusters/sample/coxswain-cluster.json
     coxswain start sample`);
   expect(await run('coxswain list')).toMatch(new RegExp(`sample +Running +${nodes.length}/${nodes.length} .*1\\.38`));
-});
+}
 
 test('a v1alpha1 configuration creates its cluster', async () => {
   await run('coxswain create --config "$SAMPLES/cluster-config.yaml"');

@@ -22,6 +22,8 @@ test.each([
   ['b607fe81/quick-cluster.tar', 1],
   ['456152e0/cluster.tar', 2],
   ['456152e0/quick-cluster.tar', 1],
+  ['ece46db3/cluster.tar', 2],
+  ['ece46db3/quick-cluster.tar', 1],
 ])('a control plane starts with the objects of %s', async (name, nodes) => {
   const { snapshot } = await openState(released(name), Date.now());
   const controlPlane = await startControlPlane({ from: snapshot, controllers: [], scheduler: false });

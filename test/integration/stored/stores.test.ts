@@ -106,3 +106,27 @@ describe('release 3.0.0', () => {
     expect(recordFormat.decode(text)?.spec).toMatchObject(currentSettings(text));
   });
 });
+
+describe('release 4.0.0', () => {
+  const directory = path.join(samples, '../ece46db3');
+
+  test.each([
+    ['cluster.tar', ['m-k8s', 'w1-k8s']],
+    ['quick-cluster.tar', ['m-k8s']],
+  ])('%s opens as format 8, with its nodes', async (file, names) => {
+    const { manifest } = await openSavedFile(path.join(directory, file), 'cluster');
+    expect(manifest.version).toBe(8);
+    expect(manifest.nodes.map(({ name }) => name)).toEqual(names);
+  });
+
+  test.each([
+    ['coxswain-cluster.json', { nodeCpus: '2', nodeMemory: '4Gi' }],
+    ['coxswain-quick-cluster.json', { links: ['hub'], ports: [{ node: 'sample/web', containerPort: 80 }] }],
+    ['coxswain-cluster-kind.json', { substituteRoot: true, mounts: [{ nodePath: '/src', followsHost: true }] }],
+  ])('the record %s keeps its settings', (file, newSettings) => {
+    const text = readFileSync(path.join(directory, file), 'utf8');
+    const spec = recordFormat.decode(text)?.spec;
+    expect(spec).toMatchObject(currentSettings(text));
+    expect(spec).toMatchObject(newSettings);
+  });
+});

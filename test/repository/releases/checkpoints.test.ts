@@ -21,14 +21,17 @@ test.each([
   ['792c2856/checkpoint-quick-cluster-m-k8s.tgz', memory],
   ['456152e0/checkpoint-cluster-m-k8s.tgz', etcd],
   ['456152e0/checkpoint-quick-cluster-m-k8s.tgz', memory],
+  ['ece46db3/checkpoint-cluster-m-k8s.tgz', etcd],
+  ['ece46db3/checkpoint-quick-cluster-m-k8s.tgz', memory],
 ])('%s opens whole', async (sample, store) => {
   const directory = path.join(parent, sample.replace('/', '-'));
   execFileSync('tar', ['-xzf', path.join(__dirname, 'stores', sample), `--one-top-level=${directory}`]);
+  const isFormat4 = sample.startsWith('ece46db3');
   const root = path.join(directory, 'coxswain-checkpoints');
   const saved = await new CheckpointFiles(path.join(root, 'objects')).load('sample', store);
   expect(saved).toMatchObject({
     restartPods: !sample.startsWith('1159e398'),
-    hasEmptyDirs: sample.startsWith('456152e0'),
+    hasEmptyDirs: isFormat4 || sample.startsWith('456152e0'),
     takenAtMs: expect.any(Number),
   });
   const entries = withoutElapsedTime(saved.entries, saved.takenAtMs, saved.takenAtMs + 1e9);
@@ -37,5 +40,7 @@ test.each([
   expect(podsToShutDown).toHaveLength(1);
   const onFirstNode = volumes.filter(({ nodes }) => nodes?.includes('m-k8s')).map((volume) => volume.path);
   const copies = new VolumeCopies(path.join(root, 'volumes'));
-  expect(await copies.listSaved(saved.volumesId)).toEqual({ volumes: onFirstNode });
+  const savedPaths = await copies.listSaved(saved.volumesId);
+  expect(savedPaths.volumes).toEqual(onFirstNode);
+  expect(savedPaths.rest !== undefined).toBe(isFormat4);
 });
