@@ -29,6 +29,11 @@ export function idOf({ service, servicePort, protocol, kind, address, candidates
   return `${kind} ${service} ${servicePort}/${protocol} ${kind === 'Mapping' ? `${address} ${candidates[0]}` : origin}`;
 }
 
+/** Returns the host ports that a plan prefers to the one that it got. Its last candidate is any free port. */
+export function betterPorts({ candidates }: PlannedPort, hostPort: number | undefined): readonly number[] {
+  return candidates.slice(0, candidates.indexOf(hostPort ?? 0));
+}
+
 export function requestOf(plan: PlannedPort): PortRequest {
   return plan.relayPort === undefined ? plan : { protocol: plan.protocol, candidates: [plan.relayPort] };
 }

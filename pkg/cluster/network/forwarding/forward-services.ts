@@ -25,6 +25,7 @@ import type { ForwardedPort, RequestedPort } from '../../model/contracts/node.ts
 import { loadAdminConfig } from '../../host/admin-kubeconfig.ts';
 import type { HostListener, OpenPorts } from './forward-listen.ts';
 import {
+  betterPorts,
   hostNetworkPorts,
   idOf,
   ingressService,
@@ -41,7 +42,7 @@ import {
 import { stateFiles } from '../../model/state/layout.ts';
 import { forwardToOrigin } from './forward-origin.ts';
 import { connectFirst, forwardTraffic } from './forward.ts';
-import { withMappings } from './plan-mappings.ts';
+import { displacedBalancer, withMappings } from './plan-mappings.ts';
 import { podTargets } from './pod-targets.ts';
 import { PortClaims } from './port-claims.ts';
 import { keyOf } from '../../../client/resource.ts';
@@ -68,6 +69,8 @@ export interface ServiceForwarderOptions {
 interface Open {
   plan: PlannedPort;
   readonly listener: HostListener | undefined;
+  /** The load balancer that serves the port of a mapping while the mapping leads nowhere. */
+  fallback?: PlannedPort | undefined;
 }
 
 const lookAgainMs = 500;
@@ -94,11 +97,10 @@ function trimSlice(slice: EndpointSlice): EndpointSlice {
   return { ...keepLabels(slice), endpoints };
 }
 
-/** Whether the load balancer `open` would rather have the port of `other`. Its last candidate is any free port. */
+/** Whether the load balancer `open` would rather have the port of `other`. */
 function hasBetterPort(other: Open, { plan, listener }: Open): boolean {
   if (plan.kind !== 'LoadBalancer' || plan.protocol !== other.plan.protocol) return false;
-  const better = plan.candidates.slice(0, plan.candidates.indexOf(listener?.port ?? 0));
-  return other.listener !== undefined && better.includes(other.listener.port);
+  return other.listener !== undefined && betterPorts(plan, listener?.port).includes(other.listener.port);
 }
 
 function isPrivilegedAndClosed({ plan, listener }: Open): boolean {
@@ -272,8 +274,18 @@ export class ServiceForwarder implements Runnable {
       else open.plan = plan;
     }
     if (fresh.length > 0) await this.#listen(fresh, closed);
+    this.#assignFallbacks([...wanted.values()], rows);
     await this.#write();
     await this.#claimOpenPorts();
+  }
+
+  #assignFallbacks(plans: readonly PlannedPort[], rows: readonly Service[]): void {
+    const balancers = plans
+      .filter(({ kind, service }) => kind === 'LoadBalancer' && this.#serving.includes(service))
+      .map((plan) => ({ plan, hostPort: this.#open.get(idOf(plan))?.listener?.port }));
+    for (const open of this.#open.values()) {
+      if (open.plan.kind === 'Mapping') open.fallback = displacedBalancer(open.plan, balancers, rows);
+    }
   }
 
   /** Every cluster has an ingress controller. Until it is used, it must not keep port 80 for a cluster that is stopped. */
@@ -297,7 +309,7 @@ export class ServiceForwarder implements Runnable {
   #betterPortHolders(open: Open): readonly (readonly [port: string, holder: string])[] {
     const { plan, listener } = open;
     const services = [...this.#open.values()].filter((other) => hasBetterPort(other, open));
-    const clusters = plan.candidates.slice(0, plan.candidates.indexOf(listener?.port ?? 0)).flatMap((port) => {
+    const clusters = betterPorts(plan, listener?.port).flatMap((port) => {
       const cluster = this.#claims?.claimant(plan, port);
       return cluster === undefined ? [] : [[String(port), `the cluster "${cluster}"`] as const];
     });
@@ -331,7 +343,8 @@ export class ServiceForwarder implements Runnable {
   #serve(open: Open, { server }: HostListener): void {
     const { pass = forwardTraffic, connect = connectFirst } = this.#options;
     const { origin } = open.plan;
-    const targets = (): readonly Target[] => this.#targets(open.plan);
+    const targets = (): readonly Target[] =>
+      open.fallback === undefined ? this.#targets(open.plan) : [...this.#targets(open.plan), ...this.#targets(open.fallback)];
     if (origin === undefined || !(server instanceof Server)) pass(server, targets);
     else forwardToOrigin(server, new URL(origin), () => connect(targets()));
   }

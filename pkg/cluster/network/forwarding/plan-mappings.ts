@@ -1,7 +1,9 @@
 /** Decides where the user's port mappings lead, and which ports of Services they replace. */
+import { keyOf } from '../../../client/resource.ts';
+import type { Service } from '../../../generated/types/core-v1.ts';
 import { anyBalancer, isNodeName, type PortMapping } from '../../model/config/port-mappings.ts';
 import { addressOfNode, ipv6AddressOf } from '../../model/contracts/topology.ts';
-import type { PlannedPort, Target } from './forward-plan.ts';
+import { betterPorts, type PlannedPort, type Target } from './forward-plan.ts';
 
 type Destination = Pick<PlannedPort, 'targets' | 'mappedService' | 'outsideAddresses'>;
 
@@ -70,4 +72,29 @@ export function withMappings(
     };
   });
   return [...mapped, ...ofServices.filter((port) => !mapped.some((mapping) => isReplacedBy(port, mapping)))];
+}
+
+function leadsToService({ mappedService, servicePort }: PlannedPort, services: readonly Service[]): boolean {
+  if (mappedService === undefined) {
+    return services.some(({ spec }) => spec.ports?.some(({ nodePort }) => nodePort === servicePort));
+  }
+  const service = services.find((candidate) => keyOf(candidate) === mappedService);
+  return service?.spec.ports?.some(({ port }) => port === servicePort) === true;
+}
+
+/**
+ * Returns the load balancer that would have the host port of a mapping, and so gets the traffic that the mapping cannot
+ * deliver. `balancers` are those with endpoints, in order of priority, each with the host port that it got.
+ */
+export function displacedBalancer(
+  mapping: PlannedPort,
+  balancers: readonly { readonly plan: PlannedPort; readonly hostPort: number | undefined }[],
+  services: readonly Service[],
+): PlannedPort | undefined {
+  // A mapping on another address must not open a load balancer to other computers.
+  if (mapping.address !== '127.0.0.1' || leadsToService(mapping, services)) return undefined;
+  return balancers.find(
+    ({ plan, hostPort }) =>
+      plan.protocol === mapping.protocol && betterPorts(plan, hostPort).includes(mapping.candidates[0] ?? 0),
+  )?.plan;
 }
