@@ -1,4 +1,4 @@
-import type { Service } from '../generated/types/core-v1.ts';
+import type { Service, ServicePort } from '../generated/types/core-v1.ts';
 
 /**
  * Tells the ingress controller where the host publishes the ports of its Services, as in `80=8080,443=8443`. Redirects
@@ -31,4 +31,9 @@ export function parseHostPorts(text = ''): ReadonlyMap<number, number> {
   return new Map(
     [...text.matchAll(/(\d{1,5})=(\d{1,5})/g)].map(([, port, hostPort]) => [Number(port), Number(hostPort)]),
   );
+}
+
+/** Whether a port of a Service says that it speaks HTTPS, in its `appProtocol` or else in its name. */
+export function declaresHttps({ appProtocol, name = '' }: Pick<ServicePort, 'appProtocol' | 'name'>): boolean {
+  return appProtocol === undefined ? name.split('-').includes('https') : appProtocol.toLowerCase() === 'https';
 }

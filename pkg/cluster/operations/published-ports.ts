@@ -19,8 +19,10 @@ function hostOf({ address = '127.0.0.1' }: ForwardedPort): string {
   return address === '::' ? '::1' : address;
 }
 
-export function forwardedUrl({ servicePort, protocol, origin }: ForwardedPort, address: PublishedAddress): string {
-  return portUrl({ port: origin === undefined ? servicePort : 80, protocol }, address);
+export function forwardedUrl(forwarded: ForwardedPort, address: PublishedAddress): string {
+  const { servicePort: port, protocol, origin, isHttps } = forwarded;
+  if (origin !== undefined) return portUrl({ port: 80 }, address);
+  return portUrl({ port, protocol, ...(isHttps === true && { appProtocol: 'https' }) }, address);
 }
 
 function targetFields({ kind, service, mappedService }: ForwardedPort): Pick<PublishedPort, 'service' | 'node'> {
@@ -64,10 +66,12 @@ export function findPublishedPort(
   return ofType('Mapping') ?? ofType(service.spec.type) ?? candidates.find(mapsNodePort) ?? ofType('ClusterIP');
 }
 
-/** A kind cluster publishes no load balancer that is pending. */
-function isPublishedUnasked({ spec, status }: Service, { kindName }: LocalCluster['spec']): boolean {
-  if (spec.type === 'LoadBalancer') return kindName === undefined || (status?.loadBalancer?.ingress ?? []).length > 0;
-  return spec.type === 'NodePort';
+/** A load balancer that is pending is published only through its node port, and never in a kind cluster. */
+export function isPublishedUnasked({ spec, status }: Service, { nodePort }: ServicePort, isKindCluster: boolean): boolean {
+  if (spec.type !== 'LoadBalancer') return spec.type === 'NodePort';
+  const ingress = status?.loadBalancer?.ingress ?? [];
+  if (nodePort === undefined) return ingress.some(({ ip }) => ip !== undefined);
+  return !isKindCluster || ingress.length > 0;
 }
 
 /** Returns the function that finds a port on the host, and asks the port forwarder for one that it lacks. */
@@ -76,7 +80,7 @@ export function portPublisher(cluster: LocalCluster, backend: Pick<ClusterBacken
   return async (service, port, origin) => {
     const address = findPublishedPort(publishedPorts(backend.publishedPorts()), service, port, origin);
     if (address !== undefined) return address;
-    if (origin === undefined && isPublishedUnasked(service, spec)) return undefined;
+    if (origin === undefined && isPublishedUnasked(service, port, spec.kindName !== undefined)) return undefined;
     const request: RequestedPort = {
       service: keyOf(service),
       servicePort: port.port,

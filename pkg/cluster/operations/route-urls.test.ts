@@ -1,6 +1,8 @@
 import type { ApiClient } from '../../client/api-client.ts';
 import { errorFromResponse } from '../../client/client-error.ts';
 import { keyOf, type ApiObject, type Resource } from '../../client/resource.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import { isPublishedUnasked } from './published-ports.ts';
 import { listRouteUrls, resolveUrl } from './route-urls.ts';
 import type { FindAddress } from './service-url.ts';
 
@@ -145,4 +147,41 @@ test('a local host that is served only without TLS has no HTTPS URL', async () =
   const [route] = await listRouteUrls(client, findAddress);
   expect(route?.url).toBe('http://shop.localhost:8080');
   expect(route?.httpsUrl).toBeUndefined();
+});
+
+describe('the URL of a Service', () => {
+  const service = (key: string, spec: object): ApiObject => object('Service', key, { spec });
+  const alias = (externalName: string, spec: object = {}): ApiObject =>
+    service('default/alias', { type: 'ExternalName', externalName, ...spec });
+  const database = service('shop/db', { ports: [{ port: 5432 }, { port: 9187 }] });
+
+  test.each([
+    [{ name: 'https' }, 'https'],
+    [{ name: 'https-metrics' }, 'https'],
+    [{ name: 'web', appProtocol: 'HTTPS' }, 'https'],
+    [{ name: 'https', appProtocol: 'http' }, 'http'],
+    [{ name: 'httpserver' }, 'http'],
+  ])('with the port %j has the scheme %s', async (port, scheme) => {
+    const client = clientWith(service('default/web', { ports: [{ port: 8443, ...port }] }));
+    expect(await resolveUrl(client, 'web', findAddress)).toBe(`${scheme}://127.0.0.1:8080`);
+  });
+
+  test.each([
+    ['alias', alias('db.shop.svc.cluster.local'), 5432],
+    ['alias:9187', alias('db.shop.svc'), 9187],
+    ['alias:metrics', alias('db.shop.svc.cluster.local.', { ports: [{ name: 'metrics', port: 9187 }] }), 9187],
+  ])('%s is that of the Service which it names', async (reference, aliasService, port) => {
+    await resolveUrl(clientWith(aliasService, database), reference, findAddress);
+    expect(published).toEqual([`shop/db:${port} as it is`]);
+  });
+
+  test.each(['db.example.com', 'alias.default.svc'])('does not exist for another name of %s', async (name) => {
+    await expect(resolveUrl(clientWith(alias(name)), 'alias', findAddress)).rejects.toThrow('only another name');
+  });
+
+  test('needs a request if it is a pending load balancer without a node port', () => {
+    const pending = service('default/web', { type: 'LoadBalancer' }) as Service;
+    expect(isPublishedUnasked(pending, { port: 80 }, false)).toBe(false);
+    expect(isPublishedUnasked(pending, { port: 80, nodePort: 30080 }, false)).toBe(true);
+  });
 });

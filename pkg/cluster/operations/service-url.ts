@@ -1,5 +1,6 @@
 /** Resolves `[NAMESPACE/]NAME[:PORT]` to a URL on the host, for every kind of cluster. */
 import { isIPv6 } from 'node:net';
+import { declaresHttps } from '../../api/published-ports.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -24,13 +25,16 @@ const publishMsMax = 30_000;
 const pollMs = 20;
 const referenceForms = '[NAMESPACE/]SERVICE[:PORT], ingress/[NAMESPACE/]NAME or httproute/[NAMESPACE/]NAME';
 const referencePattern = /^(?:([a-z\d-]+)\/)?([a-z\d-]+)(?::([a-z\d-]+))?$/;
+const serviceHostPattern = /^([a-z\d-]+)\.([a-z\d-]+)\.svc(?:\.|$)/;
+/** ExternalName Services can name each other in a circle. */
+const aliasesMax = 8;
 
 export function portUrl(
-  { port, protocol }: Pick<ServicePort, 'port' | 'protocol'>,
+  servicePort: ServicePort,
   { host, hostPort }: PublishedAddress,
 ): string {
-  const tcpScheme = port === 443 ? 'https' : 'http';
-  return `${protocol === 'UDP' ? 'udp' : tcpScheme}://${isIPv6(host) ? `[${host}]` : host}:${hostPort}`;
+  const tcpScheme = servicePort.port === 443 || declaresHttps(servicePort) ? 'https' : 'http';
+  return `${servicePort.protocol === 'UDP' ? 'udp' : tcpScheme}://${isIPv6(host) ? `[${host}]` : host}:${hostPort}`;
 }
 
 async function readService(client: Pick<ApiClient, 'get'>, namespace: string, name: string): Promise<Service> {
@@ -46,6 +50,10 @@ async function readService(client: Pick<ApiClient, 'get'>, namespace: string, na
 }
 
 /** `wantedPort` is a name or a number. Without it, the first port is selected. */
+function findPort(ports: readonly ServicePort[], wantedPort: string | undefined): ServicePort | undefined {
+  return ports.find(({ name, port }) => wantedPort === undefined || [name, String(port)].includes(wantedPort));
+}
+
 function selectPort({ metadata, spec }: Service, wantedPort: string | undefined): ServicePort {
   const title = `the Service ${metadata.namespace}/${metadata.name}`;
   if (spec.type === 'ExternalName') {
@@ -53,10 +61,26 @@ function selectPort({ metadata, spec }: Service, wantedPort: string | undefined)
     throw new ClusterError('command-failed', `${title} is only another name for ${spec.externalName}`, fix);
   }
   const ports = (spec.ports ?? []).filter(({ protocol }) => protocol !== 'SCTP');
-  const selected = ports.find(({ name, port }) => [undefined, name, String(port)].includes(wantedPort));
+  const selected = findPort(ports, wantedPort);
   if (selected !== undefined) return selected;
   const fix = ports.length === 0 ? 'add one' : `use port ${ports.map(({ port }) => port).join(' or ')}`;
   throw new ClusterError('command-failed', `${title} has no TCP or UDP port ${wantedPort ?? 'at all'}`, fix);
+}
+
+/** Follows an ExternalName Service that names another Service of the cluster. */
+async function resolvePort(
+  client: Pick<ApiClient, 'get'>,
+  service: Service,
+  wantedPort: string | undefined,
+  aliasCount = 0,
+): Promise<{ readonly service: Service; readonly port: ServicePort }> {
+  const { type, externalName = '', ports = [] } = service.spec;
+  const [, name, namespace] = (type === 'ExternalName' && serviceHostPattern.exec(externalName)) || [];
+  if (name === undefined || namespace === undefined || aliasCount === aliasesMax) {
+    return { service, port: selectPort(service, wantedPort) };
+  }
+  const aliasPort = findPort(ports, wantedPort)?.port.toString();
+  return resolvePort(client, await readService(client, namespace, name), aliasPort ?? wantedPort, aliasCount + 1);
 }
 
 export async function waitForAddress(
@@ -84,7 +108,6 @@ export async function serviceUrl(
   if (name === undefined || typeof reference !== 'string') {
     throw new OptionError(`specify ${referenceForms}, not ${JSON.stringify(reference)}`);
   }
-  const service = await readService(client, namespace, name);
-  const port = selectPort(service, wantedPort);
+  const { service, port } = await resolvePort(client, await readService(client, namespace, name), wantedPort);
   return portUrl(port, await waitForAddress(service, port, findAddress));
 }

@@ -87,6 +87,8 @@ export interface ForwardedPort extends RequestedPort {
   readonly outsideAddresses?: readonly string[] | undefined;
   /** The host address of a mapping. Other ports are published on 127.0.0.1. */
   readonly address?: string;
+  /** Whether the Service declares that the port speaks HTTPS. */
+  readonly isHttps?: boolean;
   /** The preferred host port. */
   readonly wanted: number;
   /** The actual host port. Undefined if no port was free. */
@@ -112,7 +114,7 @@ export interface PublishedPort {
   readonly protocol: 'TCP' | 'UDP';
   readonly host: string;
   readonly hostPort: number;
-  /** The scheme is `udp` for UDP, `https` for port 443, and otherwise `http`. */
+  /** The scheme is `udp` for UDP, `https` for port 443 or a port that is declared so, and otherwise `http`. */
   readonly url: string;
 }
 

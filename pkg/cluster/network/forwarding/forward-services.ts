@@ -4,7 +4,7 @@ import { Server } from 'node:net';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import { formatHostPorts, hostPortsAnnotation, isOfIngressController } from '../../../api/published-ports.ts';
+import { declaresHttps, formatHostPorts, hostPortsAnnotation, isOfIngressController } from '../../../api/published-ports.ts';
 import { sleep } from '../../../base/clock.ts';
 import { attempt } from '../../../base/errors.ts';
 import { watchPath } from '../../../base/files/watch-path.ts';
@@ -43,7 +43,7 @@ import { stateFiles } from '../../model/state/layout.ts';
 import { forwardToOrigin } from './forward-origin.ts';
 import { connectFirst, forwardTraffic } from './forward.ts';
 import { displacedBalancer, withMappings } from './plan-mappings.ts';
-import { podTargets } from './pod-targets.ts';
+import { nodesWithPodsFirst, podTargets } from './pod-targets.ts';
 import { PortClaims } from './port-claims.ts';
 import { keyOf } from '../../../client/resource.ts';
 import { linkSignal } from '../../../base/signals.ts';
@@ -112,6 +112,10 @@ function hasNewNodePort({ plan }: Open, wanted: PlannedPort): boolean {
   return plan.kind === 'NodePort' && plan.candidates[0] !== wanted.candidates[0];
 }
 
+function httpsPortKeys(service: Service): readonly string[] {
+  return (service.spec.ports ?? []).filter(declaresHttps).map(({ port }) => `${keyOf(service)}:${port}`);
+}
+
 function hostPortOf({ plan, listener }: Open): number | undefined {
   return listener !== undefined && plan.relayPort !== undefined ? plan.candidates[0] : listener?.port;
 }
@@ -127,7 +131,7 @@ export class ServiceForwarder implements Runnable {
   readonly #open = new Map<string, Open>();
   readonly #claims: PortClaims | undefined;
   #hasReadyPod: (service: string) => boolean = () => false;
-  #podTargets: (service: string, plan: PlannedPort) => readonly Target[] = () => [];
+  #currentTargets = (_service: string, plan: PlannedPort): readonly Target[] => plan.targets;
   #requests: readonly RequestedPort[] = [];
   readonly #isKindCluster: boolean;
   readonly #isTemporary: boolean;
@@ -181,10 +185,13 @@ export class ServiceForwarder implements Runnable {
     };
     const slices = new Informer(client, endpointSlices, { transform: trimSlice, indexes }, this.#deps);
     this.#hasReadyPod = (service) => slices.byIndex('readyService', service).length > 0;
-    this.#podTargets = (key, plan) => {
+    this.#currentTargets = (key, plan) => {
       const service = informer.get(key);
-      const choice = { anyNode: this.#options.nodes[0] ?? '', randomFraction: this.#deps.random.next() };
-      return service === undefined ? [] : podTargets(service, plan, slices.byIndex('service', key), choice);
+      if (service === undefined) return plan.targets;
+      const anyNode = this.#options.nodes[0] ?? '';
+      const serviceSlices = slices.byIndex('service', key);
+      if (plan.targets.length > 0) return nodesWithPodsFirst(service, plan, serviceSlices, anyNode);
+      return podTargets(service, plan, serviceSlices, { anyNode, randomFraction: this.#deps.random.next() });
     };
     for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
     slices.onChange(({ object, previous }) => {
@@ -275,7 +282,7 @@ export class ServiceForwarder implements Runnable {
     }
     if (fresh.length > 0) await this.#listen(fresh, closed);
     this.#assignFallbacks([...wanted.values()], rows);
-    await this.#write();
+    await this.#write(rows);
     await this.#claimOpenPorts();
   }
 
@@ -301,7 +308,7 @@ export class ServiceForwarder implements Runnable {
 
   #targets(plan: PlannedPort): readonly Target[] {
     const service = plan.mappedService ?? plan.service;
-    const targets = plan.targets.length === 0 ? this.#podTargets(service, plan) : plan.targets;
+    const targets = this.#currentTargets(service, plan);
     return this.#hasReadyPod(service) ? targets.map((target) => ({ ...target, isReady: true })) : targets;
   }
 
@@ -366,13 +373,15 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
-  async #write(): Promise<void> {
+  async #write(allServices: readonly Service[]): Promise<void> {
+    const httpsPorts = new Set(allServices.flatMap(httpsPortKeys));
     const rows = [...this.#open.values()].map((open): ForwardedPort => {
       const { candidates, targets: _, ...about } = open.plan;
       const port = hostPortOf(open);
       const holders = this.#betterPortHolders(open);
       return {
         ...about,
+        ...(httpsPorts.has(`${about.mappedService ?? about.service}:${about.servicePort}`) && { isHttps: true }),
         wanted: candidates[0] ?? 0,
         ...(port !== undefined && { port }),
         ...(holders.length > 0 && { usedBy: Object.fromEntries(holders) }),

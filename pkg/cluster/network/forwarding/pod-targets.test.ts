@@ -1,8 +1,8 @@
 import { stub } from '../../../base/testing/stub.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import type { Target } from './forward-plan.ts';
-import { podTargets } from './pod-targets.ts';
+import type { PlannedPort, Target } from './forward-plan.ts';
+import { nodesWithPodsFirst, podTargets } from './pod-targets.ts';
 
 const ports = [
   { name: 'metrics', port: 9090 },
@@ -41,4 +41,21 @@ test("an IPv6 pod is reached through its node's IPv6 address", () => {
 
 test('an endpoint on the node network gets no route', () => {
   expect(targets([{ addresses: ['192.0.2.10'], nodeName: 'w1-k8s' }])).toEqual([{ host: '192.0.2.10', port: 8080 }]);
+});
+
+test('an endpoint that names no node is reached through the cluster IP', () => {
+  expect(targets([{ addresses: ['10.244.2.2'] }], { clusterIP: '10.96.0.7' })).toEqual([
+    { host: '10.96.0.7', port: 80, via: '192.0.2.10' },
+  ]);
+});
+
+test.each([
+  ['Local', ['192.0.2.102', '192.0.2.10', '192.0.2.101']],
+  ['Cluster', ['192.0.2.10', '192.0.2.101', '192.0.2.102']],
+] as const)('with the external traffic policy %s, the nodes are tried in the order %j', (policy, expected) => {
+  const service = stub<Service>({ spec: { ports: [{ name: 'web', port: 80 }], externalTrafficPolicy: policy } });
+  const onNodes = ['192.0.2.10', '192.0.2.101', '192.0.2.102'].map((host) => ({ host, port: 30080 }));
+  const plan = stub<PlannedPort>({ servicePort: 80, protocol: 'TCP', targets: onNodes });
+  const slices = [stub<EndpointSlice>({ addressType: 'IPv4', ports, endpoints: [second] })];
+  expect(nodesWithPodsFirst(service, plan, slices, '192.0.2.10').map(({ host }) => host)).toEqual(expected);
 });
