@@ -189,8 +189,8 @@ export const interfaces: Readonly<Record<string, readonly string[]>> = {
   'pkg/cluster': words(`
     cluster clusters create drivers/backend drivers/docker/container-exec drivers/docker/container-files
     drivers/docker/engine drivers/docker/image-names drivers/docker/node-container drivers/docker/node-files
-    drivers/docker/node-image drivers/docker/pull-image drivers/drivers home-directories host-ports local-ca
-    operations/export-logs operations/log-sources operations/mount-owners operations/print-status
+    drivers/docker/node-image drivers/docker/pull-image drivers/docker/relay drivers/drivers home-directories
+    host-ports local-ca operations/export-logs operations/log-sources operations/mount-owners operations/print-status
     operations/published-ports operations/route-urls operations/service-url operations/tool-environment
     temporary/temporary-cluster temporary/temporary-name`),
   'pkg/cluster/builder': words(`

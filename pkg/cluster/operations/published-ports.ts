@@ -67,7 +67,11 @@ export function findPublishedPort(
 }
 
 /** A load balancer that is pending is published only through its node port, and never in a kind cluster. */
-export function isPublishedUnasked({ spec, status }: Service, { nodePort }: ServicePort, isKindCluster: boolean): boolean {
+export function isPublishedUnasked(
+  { spec, status }: Service,
+  { nodePort }: ServicePort,
+  isKindCluster: boolean,
+): boolean {
   if (spec.type !== 'LoadBalancer') return spec.type === 'NodePort';
   const ingress = status?.loadBalancer?.ingress ?? [];
   if (nodePort === undefined) return ingress.some(({ ip }) => ip !== undefined);

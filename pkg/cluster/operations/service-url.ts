@@ -22,17 +22,14 @@ export type FindAddress = (
 ) => PublishedAddress | undefined | Promise<PublishedAddress | undefined>;
 
 const publishMsMax = 30_000;
-const pollMs = 20;
+const pollMs = 5;
 const referenceForms = '[NAMESPACE/]SERVICE[:PORT], ingress/[NAMESPACE/]NAME or httproute/[NAMESPACE/]NAME';
 const referencePattern = /^(?:([a-z\d-]+)\/)?([a-z\d-]+)(?::([a-z\d-]+))?$/;
 const serviceHostPattern = /^([a-z\d-]+)\.([a-z\d-]+)\.svc(?:\.|$)/;
 /** ExternalName Services can name each other in a circle. */
 const aliasesMax = 8;
 
-export function portUrl(
-  servicePort: ServicePort,
-  { host, hostPort }: PublishedAddress,
-): string {
+export function portUrl(servicePort: ServicePort, { host, hostPort }: PublishedAddress): string {
   const tcpScheme = servicePort.port === 443 || declaresHttps(servicePort) ? 'https' : 'http';
   return `${servicePort.protocol === 'UDP' ? 'udp' : tcpScheme}://${isIPv6(host) ? `[${host}]` : host}:${hostPort}`;
 }

@@ -14,6 +14,7 @@ import { formatAdvice } from '../../base/advice.ts';
 import { ClusterError } from '../../base/cluster-error.ts';
 import { methodsWithClusterErrors, withClusterErrors } from '../../base/library-errors.ts';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
+import { openCommand } from '../../cluster/drivers/docker/container-exec.ts';
 import { fileOfArchive } from '../../cluster/drivers/docker/container-files.ts';
 import { localImage } from '../../cluster/drivers/docker/image-names.ts';
 import { ensureNodeImage } from '../../cluster/drivers/docker/node-image.ts';
@@ -50,9 +51,10 @@ import { connectControl, connectService, controlPort } from './container-service
 import { lastFlagValue } from './container-flags.ts';
 import { exportContainerLogs } from './container-logs.ts';
 import { startFailure, warningsIn } from './container-output.ts';
-import { containerServiceUrl } from './container-url.ts';
+import { connectContainerClient, containerServiceUrl } from './container-url.ts';
 import { buildWithEngine } from './engine-build.ts';
 import { ImageLoader } from './image-loader.ts';
+import { RelayedPorts } from './relayed-ports.ts';
 import { clusterWaitStrategy } from './wait-for-cluster.ts';
 import {
   openSavedCluster,
@@ -249,6 +251,13 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
   #connection: Connection;
   readonly #initialError: Error | undefined;
   #isStopped = false;
+  readonly #relayedPorts = new RelayedPorts({
+    startRelay: async () => {
+      const container = (await connectEngine()).getContainer(this.getId());
+      return openCommand(container, ['coxswain', 'internal', 'relay'], { keepsProcessAlive: false });
+    },
+    connectClient: () => connectContainerClient(this),
+  });
   constructor(started: StartedTestContainer, kubeConfig: string, save: SaveImage, options: StartedOptions = {}) {
     super(started);
     this.#save = save;
@@ -323,9 +332,12 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     await buildWithEngine({ docker: await connectEngine(), loader, pull }, options);
   }
 
-  /** Returns the URL of a NodePort or LoadBalancer Service. Pass its port to `withExposedPorts` before the start. */
+  /**
+   * Returns the URL of a Service, an Ingress or an HTTPRoute. This process relays its traffic, unless it is a node port
+   * or a load balancer's port that you have passed to `withExposedPorts`.
+   */
   url(service: string): Promise<string> {
-    return containerServiceUrl(this, service);
+    return containerServiceUrl(this, this.#relayedPorts, service);
   }
 
   /** Writes the logs of the node and of all containers to a directory. Resolves with one line for each missing item. */
@@ -393,6 +405,10 @@ export class StartedCoxswainContainer extends AbstractStartedContainer implement
     await this.#connection.noted.beforeLoss(true);
     this.#isStopped = true;
     this.#connection.control.close();
+  }
+
+  protected override containerStopped(): Promise<void> {
+    return this.#relayedPorts.close();
   }
 }
 

@@ -61,12 +61,31 @@ test('a load balancer has an address for pods, and its port can be published', a
   await shell('kubectl run web --image=nginx; kubectl expose pod web --port=80 --type=LoadBalancer');
   expect(await publishedPage()).toContain('Welcome to nginx!');
   expect(await cluster.url('web')).toBe(`http://${cluster.getHost()}:${cluster.getMappedPort(80)}`);
-  await shell('kubectl create service nodeport hidden --tcp=80 --node-port=30080');
-  await expect(cluster.url('hidden')).rejects.toMatchObject({
-    fix: expect.stringContaining('withExposedPorts(30080)'),
-  });
   const address = await shell('kubectl get service web -o jsonpath={.status.loadBalancer.ingress[0].ip}');
   expect(await podOutput('busybox', `wget -qO- http://${address}/`)).toContain('Welcome to nginx!');
+  await cluster.reset();
+});
+
+test('a Service or an Ingress has a URL without an exposed port, which survives new pods and a restart', async () => {
+  const createWeb = `
+    kubectl run web --image=nginx
+    kubectl expose pod web --port=80
+    kubectl expose pod web --port=80 --name=headless --cluster-ip=None
+    kubectl expose pod web --port=80 --name=node-port --type=NodePort
+    kubectl expose pod web --port=81 --name=balancer --type=LoadBalancer --target-port=80
+    kubectl create ingress web '--rule=shop.example.com/*=web:80'`;
+  await shell(createWeb);
+  const references = ['web', 'headless', 'node-port', 'balancer', 'ingress/web'];
+  const urls = await Promise.all(references.map((reference) => cluster.url(reference)));
+  const expectPages = async (): Promise<void> => {
+    for (const url of urls) await until(async () => (await (await fetch(url)).text()).includes('Welcome to nginx!'));
+  };
+  await expectPages();
+  await cluster.reset();
+  await shell(createWeb);
+  await cluster.restart();
+  await expectPages();
+  expect(await cluster.url('web')).toBe(urls[0]);
   await cluster.reset();
 });
 

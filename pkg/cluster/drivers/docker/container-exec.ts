@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { type Duplex, PassThrough, Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -78,8 +79,13 @@ export async function execCommand(
 }
 
 /** Starts a command in a container, and returns its standard input and output. */
-export async function openCommand(container: Container, command: readonly string[]): Promise<Duplex> {
+export async function openCommand(
+  container: Container,
+  command: readonly string[],
+  { keepsProcessAlive = true } = {},
+): Promise<Duplex> {
   const { stream, stdout, stderr } = await start(container, command, true);
+  if (!keepsProcessAlive && stream instanceof Socket) stream.unref();
   stderr.pipe(process.stderr, { end: false });
   return joinStreams(stdout, stream);
 }

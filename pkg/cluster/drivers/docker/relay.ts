@@ -2,7 +2,7 @@ import { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { splice } from '../../../base/splice.ts';
-import { Flow, forwardDatagrams } from '../../network/forwarding/forward-datagrams.ts';
+import { Flow, forwardFlows } from '../../network/forwarding/forward-datagrams.ts';
 import type { Target } from '../../network/forwarding/forward-plan.ts';
 import { connectFirst, relayConnections } from '../../network/forwarding/forward.ts';
 import { FrameSplitter } from '../../../transport/frame-splitter.ts';
@@ -17,6 +17,8 @@ interface RelayRequest {
   readonly protocol: 'tcp' | 'udp';
   readonly targets: readonly Target[];
 }
+
+type FindTargets = () => readonly Target[] | Promise<readonly Target[]>;
 
 /** Datagrams are dropped while this much waits to be sent. */
 const queuedBytesMax = 1 << 20;
@@ -89,22 +91,24 @@ export class RelayClient {
     return (await this.session()).open(JSON.stringify({ protocol, targets } satisfies RelayRequest));
   }
 
-  pass(server: Server | DatagramSocket, targets: () => readonly Target[]): void {
+  pass(server: Server | DatagramSocket, targets: FindTargets): void {
     if (server instanceof DatagramSocket) {
-      forwardDatagrams(server, targets, (reply) => this.#flow(targets, reply));
+      forwardFlows(server, (reply) => this.#flow(targets, reply));
       return;
     }
-    relayConnections(server, () => this.connect(targets()));
+    relayConnections(server, async () => this.connect(await targets()));
   }
 
   connect(targets: readonly Target[]): Promise<Duplex> {
     return this.#open('tcp', targets);
   }
 
-  #flow(targets: () => readonly Target[], reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {
+  #flow(targets: FindTargets, reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {
     let opened: Promise<Duplex | undefined> | undefined;
     const open = async (): Promise<Duplex | undefined> => {
-      const stream = await this.#open('udp', targets()).catch(() => undefined);
+      const stream = await Promise.try(targets)
+        .then((found) => this.#open('udp', found))
+        .catch(() => undefined);
       if (stream === undefined) opened = undefined;
       else
         onDatagram(

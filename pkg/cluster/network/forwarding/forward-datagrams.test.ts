@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { stub } from '../../../base/testing/stub.ts';
-import { forwardDatagrams } from './forward-datagrams.ts';
+import { forwardFlows } from './forward-datagrams.ts';
 
 afterEach(() => void jest.useRealTimers());
 
@@ -8,15 +8,11 @@ function forwarding() {
   jest.useFakeTimers();
   const front = new EventEmitter();
   const openFlows = new Set<object>();
-  forwardDatagrams(
-    stub(front),
-    () => [],
-    () => {
-      const flow = { send: () => undefined, close: (): void => void openFlows.delete(flow) };
-      openFlows.add(flow);
-      return flow;
-    },
-  );
+  forwardFlows(stub(front), () => {
+    const flow = { send: () => undefined, close: (): void => void openFlows.delete(flow) };
+    openFlows.add(flow);
+    return flow;
+  });
   const sendFrom = (port: number): boolean =>
     front.emit('message', Buffer.from('query'), { address: '127.0.0.1', port });
   return { front, openFlows, sendFrom };

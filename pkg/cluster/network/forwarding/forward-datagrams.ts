@@ -73,10 +73,14 @@ export class Flow {
  * Forwards datagrams to the first target that accepts them, and relays the replies. `targets` is called for each new
  * client, and again after all targets have refused.
  */
-export function forwardDatagrams(
+export function forwardDatagrams(front: Socket, targets: () => readonly Target[]): void {
+  forwardFlows(front, (reply) => new Flow(targets, reply));
+}
+
+/** Gives the datagrams of each client to a flow of its own. */
+export function forwardFlows(
   front: Socket,
-  targets: () => readonly Target[],
-  newFlow = (reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> => new Flow(targets, reply),
+  newFlow: (reply: (data: Buffer) => void) => Pick<Flow, 'send' | 'close'>,
 ): void {
   const flows = new Map<string, { readonly flow: ReturnType<typeof newFlow>; readonly timer: NodeJS.Timeout }>();
   const end = (key: string): void => {
@@ -91,7 +95,7 @@ export function forwardDatagrams(
     if (row === undefined) {
       if (flows.size >= flowsMax) end(flows.keys().next().value ?? '');
       const flow = newFlow((reply) => front.send(reply, port, address));
-      row = { flow, timer: setTimeout(() => end(key), idleMs) };
+      row = { flow, timer: setTimeout(() => end(key), idleMs).unref() };
       flows.set(key, row);
     }
     row.timer.refresh();

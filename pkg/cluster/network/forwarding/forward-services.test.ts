@@ -78,7 +78,10 @@ describe('a mapping that takes port 8080', () => {
     status: {},
   };
 
-  async function targetHosts(mapping: string, { lowestPort = 1024, isServing = true } = {}): Promise<readonly string[]> {
+  async function targetHosts(
+    mapping: string,
+    { lowestPort = 1024, isServing = true } = {},
+  ): Promise<readonly string[]> {
     const taken = new Set<number>();
     const listen = ({ candidates }: PortRequest): HostListener => {
       const port = candidates.find((each) => each >= lowestPort && !taken.has(each)) ?? 40_000;

@@ -4,7 +4,12 @@ import { Server } from 'node:net';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import { declaresHttps, formatHostPorts, hostPortsAnnotation, isOfIngressController } from '../../../api/published-ports.ts';
+import {
+  declaresHttps,
+  formatHostPorts,
+  hostPortsAnnotation,
+  isOfIngressController,
+} from '../../../api/published-ports.ts';
 import { sleep } from '../../../base/clock.ts';
 import { attempt } from '../../../base/errors.ts';
 import { watchPath } from '../../../base/files/watch-path.ts';
@@ -351,7 +356,9 @@ export class ServiceForwarder implements Runnable {
     const { pass = forwardTraffic, connect = connectFirst } = this.#options;
     const { origin } = open.plan;
     const targets = (): readonly Target[] =>
-      open.fallback === undefined ? this.#targets(open.plan) : [...this.#targets(open.plan), ...this.#targets(open.fallback)];
+      open.fallback === undefined
+        ? this.#targets(open.plan)
+        : [...this.#targets(open.plan), ...this.#targets(open.fallback)];
     if (origin === undefined || !(server instanceof Server)) pass(server, targets);
     else forwardToOrigin(server, new URL(origin), () => connect(targets()));
   }

@@ -25,7 +25,11 @@ export function portEndpoints(
 }
 
 /** Starts the targets at a random one, unless the Service has session affinity. */
-export function inBalancedOrder({ spec }: Service, targets: readonly Target[], randomFraction: number): readonly Target[] {
+export function inBalancedOrder(
+  { spec }: Service,
+  targets: readonly Target[],
+  randomFraction: number,
+): readonly Target[] {
   const sorted = targets.toSorted((a, b) => (a.host < b.host ? -1 : 1));
   const first = spec.sessionAffinity === 'ClientIP' ? 0 : Math.floor(randomFraction * sorted.length);
   return [...sorted.slice(first), ...sorted.slice(0, first)];
