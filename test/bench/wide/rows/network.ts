@@ -155,6 +155,29 @@ export async function measurePolicies(rig: Rig): Promise<void> {
   await client.raw('DELETE', policies);
 }
 
+/** Compares the URL of a ClusterIP Service with that of a NodePort. */
+async function measureClusterIp({ recorder, client, coxswain }: Rig, nodePort: Path): Promise<void> {
+  const publish = async (name: string, type: string): Promise<string> => {
+    const spec = { type, selector: { app: 'server' }, ports: [{ port: 80 }] };
+    await client.raw('POST', `${defaultNamespace}/services`, { metadata: { name }, spec });
+    const url = (await must(coxswain, 'only Coxswain publishes ports').run('url', name)).trim();
+    await untilSuccess(traffic({ ...nodePort, url }, 'requests', 1));
+    return url;
+  };
+  const count = recorder.sized(10);
+  const publishInTurn = async (type: string): Promise<void> => {
+    for (const index of numbers(count)) await publish(`${type.toLowerCase()}-${index}`, type);
+  };
+  const path = { ...nodePort, name: 'a ClusterIP Service', url: await publish('internal', 'ClusterIP') };
+  await measureTraffic(recorder, 'ports/cluster-ip-', path, nodePort);
+  await recorder.row(
+    'ports/cluster-ip-url',
+    `${count} new ClusterIP Services in turn, each until its first URL responds`,
+    () => publishInTurn('ClusterIP'),
+    { name: nodePort.name, work: () => publishInTurn('NodePort') },
+  );
+}
+
 export async function measurePublishedPorts(rig: Rig): Promise<void> {
   const { recorder } = rig;
   const publishedPath = async (name: string, service: string, namespace?: string): Promise<Path> => {
@@ -163,6 +186,9 @@ export async function measurePublishedPorts(rig: Rig): Promise<void> {
   };
   const nodePort = await publishedPath('a NodePort', 'server');
   await withHostServer(() => measureTraffic(recorder, 'ports/', nodePort, loopbackPath));
+  if (recorder.selectsAnyOf('ports/cluster-ip-')) {
+    await recorder.guarded('ports/cluster-ip-', 'a ClusterIP Service', () => measureClusterIp(rig, nodePort));
+  }
   if (!recorder.selectsAnyOf('ports/ingress-')) return;
 
   const ingressPath = (): Promise<Path> => publishedPath('an Ingress', 'ingress', 'kube-system');
