@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { afterLoading } from './after-loading.ts';
 import { cacheBeside, compileBundle, type CompiledBundle } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
 
@@ -20,14 +22,23 @@ function writeCache(bundle: CompiledBundle, cache: string): void {
   }
 }
 
-/** For deploy/build/train-code-cache.sh, the process also writes the cache of what it has run. */
+/**
+ * A start and a test suite call most functions only some hundred times. Optimizing those costs more than it saves, so
+ * these are ten times V8's thresholds.
+ */
+function optimizeLater(): void {
+  setFlagsFromString('--invocation-count-for-maglev=4000');
+  setFlagsFromString('--invocation-count-for-turbofan=30000');
+}
+
+/** For deploy/build/train-code-cache.sh, the process writes the cache of what it has run. That needs V8's own flags. */
 function runPrepared(file: string): void {
+  const { name } = path.parse(file);
   const bundle = compileBundle(file);
   const directory = process.env['COXSWAIN_TRAINED_CACHES'];
-  if (directory !== undefined) {
-    process.once('exit', () => writeCache(bundle, path.join(directory, path.basename(cacheBeside(file)))));
-  }
   bundle.run();
+  if (directory === undefined) afterLoading(name, optimizeLater);
+  else process.once('exit', () => writeCache(bundle, path.join(directory, `${name}.cache`)));
 }
 
 /**
