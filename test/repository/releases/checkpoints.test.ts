@@ -25,7 +25,9 @@ test.each([
   ['ece46db3/checkpoint-quick-cluster-m-k8s.tgz', memory],
 ])('%s opens whole', async (sample, store) => {
   const directory = path.join(parent, sample.replace('/', '-'));
-  execFileSync('tar', ['-xzf', path.join(__dirname, 'stores', sample), `--one-top-level=${directory}`]);
+  const archive = path.join(__dirname, 'stores', sample);
+  // Only root can create this device.
+  execFileSync('tar', ['-xzf', archive, `--one-top-level=${directory}`, '--exclude=rest/run/null']);
   const isFormat4 = sample.startsWith('ece46db3');
   const root = path.join(directory, 'coxswain-checkpoints');
   const saved = await new CheckpointFiles(path.join(root, 'objects')).load('sample', store);
