@@ -35,6 +35,12 @@ export class LogThread {
   get isIdle(): boolean {
     return this.#pending.length === 0 && this.#failure === undefined;
   }
+  /** Ends the thread if it is idle, because it holds about 10 MB. The next write starts another one. */
+  release(): void {
+    if (!this.isIdle) return;
+    void this.#worker?.removeAllListeners('exit').terminate();
+    this.#worker = undefined;
+  }
   async close(): Promise<void> {
     this.#failure ??= new Error("the log's thread is closed");
     await this.#worker?.terminate();

@@ -1,5 +1,6 @@
 import fs, { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LogThread } from './log-thread.ts';
 import { LogWriter } from './log-writer.ts';
@@ -50,6 +51,22 @@ describe('the log writer', () => {
     expect(await write(3, 100_000)).toBe(0);
     expect(await write(3, 200_000)).toBe(3);
     expect(readFileSync(path.join(directory, 'log'), 'utf8')).toBe('x'.repeat(600_000));
+  });
+
+  test.each([
+    { alone: true, ends: 1 },
+    { alone: false, ends: 0 },
+  ])('ends the unused thread $ends times if alone is $alone, and goes on writing', async ({ alone, ends }) => {
+    isAlone = alone;
+    using terminate = jest.spyOn(Worker.prototype, 'terminate');
+    await write(60);
+    expect(terminate).not.toHaveBeenCalled();
+    nowMs += 21_000;
+    await write(2);
+    expect(terminate).toHaveBeenCalledTimes(ends);
+    await Promise.all(terminate.mock.results.map(({ value }) => value));
+    expect(await write(2, 200_000)).toBe(2);
+    expect(readFileSync(path.join(directory, 'log'), 'utf8')).toBe('x'.repeat(400_000));
   });
 
   test('returns to the log thread after a stall, for a time that depends on the stall, and while the disk is slow', async () => {

@@ -16,6 +16,8 @@ const unknownMs = 50;
 /** After a sync this slow, a member of a multi-member cluster uses only the thread for `calmMs`. */
 const slowMs = 20;
 const calmMs = 10_000;
+/** A single member ends the thread after this long without use. A larger cluster needs it for most large writes. */
+const unusedMsMax = 20_000;
 
 /**
  * Writes the log. Switching to a thread and back takes longer than a small write on a fast disk, and a single client
@@ -31,6 +33,7 @@ export class LogWriter {
   #averageMs = unknownMs;
   /** The end of the last slow write; -Infinity: there was none. */
   #lastSlowMs = -Infinity;
+  #threadUsedMs = -Infinity;
   /** `isAlone` returns true when there are no other members that wait for heartbeats. */
   constructor(nowMs: () => number, isAlone: () => boolean) {
     this.#nowMs = nowMs;
@@ -41,8 +44,10 @@ export class LogWriter {
   write(fd: number, bytes: Buffer, position: number, sync: boolean): Promise<void> | undefined {
     if (!this.#mayBlock(bytes.length))
       return this.#thread.write(fd, bytes, position, sync).then((tookMs) => {
+        this.#threadUsedMs = this.#nowMs();
         if (sync) this.#measured(tookMs);
       });
+    if (this.#isAlone() && this.#nowMs() - this.#threadUsedMs > unusedMsMax) this.#thread.release();
     const beganMs = this.#nowMs();
     for (let done = 0; done < bytes.length;) done += writeSync(fd, bytes, done, bytes.length - done, position + done);
     if (!sync) return undefined;
