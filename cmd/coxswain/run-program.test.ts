@@ -15,3 +15,10 @@ test.each([
   expect(write).toHaveBeenCalledWith(`kubelet: ${error.message}\n`);
   expect(exit).toHaveBeenCalledWith(code);
 });
+
+test('a small buffer keeps little memory alive', () => {
+  jest.spyOn(process.stdout, 'on').mockReturnThis();
+  runProgram('kubelet', () => Promise.resolve());
+  const buffers = Array.from({ length: 100 }, () => Buffer.allocUnsafe(1000));
+  expect(buffers.at(-1)?.buffer.byteLength).toBeLessThan(10_000);
+});
