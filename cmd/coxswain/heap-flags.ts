@@ -12,8 +12,6 @@ export function suspendHeapFlags(): () => void {
     /^--(max-semi-space-size|initial-old-space-size|max-old-space-size|heap-growing-percent)=/.test(flag),
   );
   for (const flag of given) setFlagsFromString(flag.replace(/=.*/, '=0'));
-  for (const name of ['short-builtin-calls', 'memory-reducer'])
-    if (process.execArgv.includes(`--no-${name}`)) setFlagsFromString(`--${name}`);
   return () => {
     for (const flag of given) if (flag.startsWith('--heap-growing-percent')) setFlagsFromString(flag);
   };

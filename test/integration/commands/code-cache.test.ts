@@ -9,7 +9,6 @@ const heapFlags = [
   '--heap-growing-percent=100',
   '--initial-old-space-size=64',
   '--max-old-space-size=100',
-  '--no-short-builtin-calls',
   '--no-memory-reducer',
 ];
 let folder = '';
