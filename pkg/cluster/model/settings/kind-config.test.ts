@@ -32,6 +32,7 @@ test.each([
   [registry('configs."a.example".auth.password = "secret"'), 'docker login a.example'],
   [patches('{kind: ClusterConfiguration, kubernetesVersion: v1.30.0}'), "the tag of the nodes' image selects"],
   [patches('{kind: ClusterConfiguration, controlPlaneEndpoint: a}'), 'Coxswain determines this field'],
+  [patches('{kind: InitConfiguration, nodeRegistration: {name: a}}'), 'a node is named after its cluster and role'],
   [patches('{kind: KubeletConfiguration, resolvConf: /other}'), '[0].resolvConf is not supported'],
   [patches('{kind: InitConfiguration, skipPhases: [certs]}'), 'only add-ons can be skipped'],
   [jsonPatch('{op: remove, path: /apiServer/certSANs}'), '"remove" at "/apiServer/certSANs" is not supported'],
@@ -90,6 +91,11 @@ test('a gate whose feature the default version always has is left out, unless th
   const gates = 'featureGates: {DynamicResourceAllocation: true, SidecarContainers: false, GangScheduling: true}';
   expect(kind(gates).spec.featureGates).toEqual({ SidecarContainers: false, GangScheduling: true });
   expect(kind(gates, 'kindest/node:v1.34.0').spec.featureGates).toHaveProperty('DynamicResourceAllocation', true);
+});
+
+test('so is a gate that was removed before the oldest supported version', () => {
+  const gates = 'featureGates: {EphemeralContainers: true, TTLAfterFinished: false}';
+  expect(kind(gates).spec.featureGates).toEqual({ TTLAfterFinished: false });
 });
 
 test('such a gate is also left out of the flags and the configuration files of components', () => {

@@ -6,8 +6,31 @@ import { gatesOfPatch, type ComponentArg, type KubeadmPatch } from '../config/co
 import type { ClusterSpec } from './cluster-spec.ts';
 import { unlessEmpty, type Translation } from './kind-translation.ts';
 
+/** The usual gates of kind files whose features were stable, and their gates removed, before the oldest version. */
+const earlierGates = new Set([
+  'APIPriorityAndFairness',
+  'CSIInlineVolume',
+  'CSIStorageCapacity',
+  'EndpointSlice',
+  'EndpointSliceProxying',
+  'EphemeralContainers',
+  'GRPCContainerProbe',
+  'GenericEphemeralVolume',
+  'IPv6DualStack',
+  'MixedProtocolLBService',
+  'PodSecurity',
+  'ServerSideApply',
+  'ServiceAccountIssuerDiscovery',
+  'TTLAfterFinished',
+  'TokenRequest',
+  'TokenRequestProjection',
+  'ValidatingAdmissionPolicy',
+  'VolumeSnapshotDataSource',
+]);
+
 /** Whether the newest version has removed the gate, and always has its feature. */
 function isGraduated(gate: string): boolean {
+  if (earlierGates.has(gate)) return true;
   const history = fixedGates.get(gate) ?? {};
   const lastState = kubernetesVersions.map((version) => gateStateIn(history, version)).findLast(Boolean);
   return gateStateIn(history, newestKubernetesVersion) === undefined && isOnByDefault(lastState);

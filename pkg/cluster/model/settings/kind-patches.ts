@@ -153,7 +153,7 @@ function nodeRules({ name: node }: KindNode, result: Translation): Rules {
       taints: 'merge',
       ignorePreflightErrors: 'merge',
       criSocket,
-      name: onlyAs(),
+      name: (parent, field) => reject(parent, field, 'a node is named after its cluster and role, as in kind-worker2'),
       imagePullPolicy: tuning(result),
       imagePullSerial: tuning(result),
     },
