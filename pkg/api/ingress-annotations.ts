@@ -28,7 +28,8 @@ export function needsRegex(values: ReadonlyMap<string, string>, path: string): b
   return rewriteTarget(values, path) !== undefined || parseFlag(values.get('use-regex')) === true;
 }
 
-const unsupported = new Set(['modsecurity-snippet', 'proxy-ssl-secret']);
+/** ModSecurity only logs, unless a snippet turns its engine on, or includes a file that could. */
+const blockingModSecurity = /RuleEngine(?![\s="']+(?:DetectionOnly|Off)\b)|\bInclude\s|SecRemoteRules/i;
 
 const accessChecks = [/^(?:white|allow|deny)list-source-range$/, /^auth-type$/, /^auth-url$/];
 
@@ -45,8 +46,12 @@ function rejection(name: string, value: string, values: ReadonlyMap<string, stri
       const hasSnippetCheck = /\b(?:allow|deny)\s/.test(values.get('configuration-snippet') ?? '');
       return value === 'any' && checks.length + Number(hasSnippetCheck) > 1 ? 'only "all" is supported' : undefined;
     }
+    case 'modsecurity-snippet':
+      return blockingModSecurity.test(value) ? 'the proxy has no ModSecurity to block requests' : undefined;
+    case 'proxy-ssl-secret':
+      return 'it is not supported';
     default:
-      return unsupported.has(name) ? 'it is not supported' : undefined;
+      return undefined;
   }
 }
 
@@ -63,6 +68,8 @@ export function ignoredAnnotationReason(name: string, values: ReadonlyMap<string
     case 'limit-rate':
       // nginx limits the rate only of buffered responses.
       return value !== '0' && values.get('proxy-buffering') === 'on' ? 'responses are sent at full speed' : undefined;
+    case 'modsecurity-snippet':
+      return 'the proxy has no ModSecurity to log requests';
     case 'mirror-target':
       return 'requests are not mirrored';
     case 'stream-snippet':

@@ -17,10 +17,10 @@ function messages(metadata: IngressClass['metadata'], addresses: readonly object
 
 test('an Ingress is told if a class that came without a controller takes it from the built-in one', () => {
   expect(messages({ name: 'nginx' })).toEqual([expect.stringContaining('install that, or delete the IngressClass')]);
+  expect(messages({ name: 'internal' })).toEqual([expect.stringContaining('or select the class coxswain')]);
 });
 
-test('an Ingress is left to a controller that was installed, has given it an address, or has a class of its own', () => {
+test('an Ingress is left to a controller that was installed, or has given it an address', () => {
   expect(messages({ name: 'nginx', labels: { [appLabel]: 'ingress-nginx' } })).toEqual([]);
   expect(messages({ name: 'nginx' }, [{ ip: '192.0.2.1' }])).toEqual([]);
-  expect(messages({ name: 'internal' })).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import {
   classAnnotation,
-  classWithoutController,
   ingressControllerName,
   isServedIngress,
+  missingControllerEvent,
   requestedClass,
   servingClass,
 } from '../../api/ingress-classes.ts';
@@ -27,15 +27,6 @@ export interface IngressFrontend {
   readonly faults: readonly IngressProblem[];
 }
 
-function controllerProblems(ingress: Ingress, classes: readonly IngressClass[]): readonly IngressProblem[] {
-  const ingressClass = classWithoutController(ingress, classes);
-  if (ingressClass === undefined) return [];
-  const { metadata, spec } = ingressClass;
-  const cause = `IngressClass ${metadata.name} leaves this Ingress to ${spec?.controller}`;
-  const message = `${cause}; install that, or delete the IngressClass to use the built-in controller`;
-  return [{ ingress, reason: 'ControllerNotFound', message }];
-}
-
 /** A foreign address shows that another controller serves the Ingress, whatever its class. */
 function classProblems(
   ingress: Ingress,
@@ -44,7 +35,9 @@ function classProblems(
 ): readonly IngressProblem[] {
   const addresses = ingress.status?.loadBalancer?.ingress ?? [];
   if (addresses.length > 0 && !sameJson(addresses, ingressAddresses(service))) return [];
-  if (servingClass(ingress, classes) !== undefined) return controllerProblems(ingress, classes);
+  const missingController = missingControllerEvent(ingress, classes);
+  if (missingController !== undefined) return [{ ingress, ...missingController }];
+  if (servingClass(ingress, classes) !== undefined) return [];
   const wanted = requestedClass(ingress);
   const names = classes.map(({ metadata }) => metadata.name).sort();
   // The API server rejects a new Ingress whose field and annotation differ.

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { ingressControllerName, nginxControllerName } from '../../api/ingress-classes.ts';
+import { builtInClass, ingressControllerName, nginxControllerName } from '../../api/ingress-classes.ts';
 import { SystemClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -10,7 +10,7 @@ import { until } from '../../base/testing/until.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { metricsApiName } from '../../client/metrics-api-service.ts';
-import { apiServices, clusterRoles, deployments, ingressClasses } from '../../client/resources.ts';
+import { apiServices, clusterRoles, deployments, events, ingressClasses } from '../../client/resources.ts';
 import { type ControlPlane, startControlPlane } from '../../libraries/embedded/control-plane.ts';
 import { ingressObjects } from '../../kubeadm/cluster/ingress-addon.ts';
 import { metricsWorkload } from '../../kubeadm/cluster/metrics-addon.ts';
@@ -84,10 +84,8 @@ test('a restart with the same build writes nothing, so no admission webhook can 
   await startNode();
 });
 
-test.each([
-  ['came without its controller', 'nginx', nginxControllerName],
-  ['names the built-in controller', 'contour', ingressControllerName],
-])('the ingress controller is installed for an Ingress whose class %s', async (_, name, controller) => {
+/** Creates an IngressClass with an Ingress, and runs the installer during `check`. */
+async function withInstaller(name: string, controller: string, check: () => Promise<unknown>): Promise<void> {
   const apiVersion = 'networking.k8s.io/v1';
   const spec = { ingressClassName: name, defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
   await ensure(client, { apiVersion, kind: 'IngressClass', metadata: { name }, spec: { controller } });
@@ -97,10 +95,34 @@ test.each([
     stop.signal,
   );
   try {
-    await until('the built-in class exists', async () => (await client.list(ingressClasses)).items.length === 2);
+    await check();
   } finally {
     stop.abort(new Error('the test ended'));
     await running;
   }
+}
+
+async function hasBuiltInClass(): Promise<boolean> {
+  return (await readOrUndefined(client.get(ingressClasses, { name: builtInClass }))) !== undefined;
+}
+
+test('the ingress controller is installed for an Ingress whose class names it', async () => {
+  await withInstaller('contour', ingressControllerName, () => until('the built-in class exists', hasBuiltInClass));
+  expect(await readIngressImage()).toBe(ingressImage);
+});
+
+test.each([
+  ['nginx', nginxControllerName, 'delete the IngressClass'],
+  ['kong', 'ingress-controllers.konghq.com/kong', 'select the class coxswain'],
+])('the class %s without its controller is reported, until it is deleted', async (name, controller, remedy) => {
+  await withInstaller(name, controller, async () => {
+    await until('an event names the remedy', async () => {
+      const { items } = await client.list(events);
+      return items.some(({ reason, message }) => reason === 'ControllerNotFound' && message?.includes(remedy));
+    });
+    expect(await hasBuiltInClass()).toBe(false);
+    await client.delete(ingressClasses, { name });
+    await until('the built-in class exists', hasBuiltInClass);
+  });
   expect(await readIngressImage()).toBe(ingressImage);
 });

@@ -1,5 +1,5 @@
 /** The add-ons of a quick cluster that run as pods. Both start on their first use. */
-import { builtInClass, classWithoutController, isOtherClass, servingClass } from '../../api/ingress-classes.ts';
+import { builtInClass, isOtherClass, missingControllerEvent, servingClass } from '../../api/ingress-classes.ts';
 import { metricsResources } from '../../api/metrics-resources.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -7,6 +7,7 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { runServices, type Runnable } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import { EventRecorder } from '../../client/event-recorder.ts';
 import { Informer } from '../../client/informer.ts';
 import { ingressClasses, ingresses } from '../../client/resources.ts';
 import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
@@ -50,11 +51,10 @@ export async function ensureCurrentAddOns(
   return waitForAddOnRollouts(client, target.clock);
 }
 
-/** The built-in controller serves such an Ingress, or reports why no controller does. */
+/** The built-in controller serves such an Ingress, or reports that its class does not exist. */
 function needsBuiltInController(ingress: Ingress, classes: readonly IngressClass[]): boolean {
   const ingressClass = servingClass(ingress, classes);
-  if (ingressClass === undefined || !isOtherClass(ingressClass)) return true;
-  return classWithoutController(ingress, classes) !== undefined;
+  return ingressClass === undefined || !isOtherClass(ingressClass);
 }
 
 /** Installs the ingress controller for the first Ingress that no other controller serves. */
@@ -62,13 +62,25 @@ export function ingressInstaller(client: ApiClient, deps: ClientDependencies): R
   const name = 'ingress installer';
   const queue = new WorkQueue({ ...deps, name, workers: 1 });
   const informer = new Informer(client, ingresses, {}, deps);
+  const classInformer = new Informer(client, { ...ingressClasses, metadataOnly: true }, {}, deps);
   informer.onChange(() => queue.add(name));
+  classInformer.onChange(() => queue.add(name));
+  const recorder = new EventRecorder(client, { component: 'ingress-controller' }, deps);
+  const reportMissingControllers = (waiting: readonly Ingress[], classes: readonly IngressClass[]): void => {
+    for (const ingress of waiting) {
+      const event = missingControllerEvent(ingress, classes);
+      if (event !== undefined) recorder.record(ingress, { type: 'Warning', ...event });
+    }
+  };
   const install = async (_: string, signal: AbortSignal): Promise<void> => {
     const waiting = informer.list().filter(({ status }) => (status.loadBalancer?.ingress ?? []).length === 0);
     if (waiting.length === 0) return;
     const { items: classes } = await client.list(ingressClasses, {}, { signal });
     if (classes.some(({ metadata }) => metadata.name === builtInClass)) return;
-    if (!waiting.some((ingress) => needsBuiltInController(ingress, classes))) return;
+    if (!waiting.some((ingress) => needsBuiltInController(ingress, classes))) {
+      reportMissingControllers(waiting, classes);
+      return;
+    }
     const objects = ingressObjects({ cluster: completeCluster({}) });
     // The class comes last, because it shows that the installation is complete.
     for (const object of [...objects.filter((row) => !isClass(row)), ...objects.filter(isClass)]) {
@@ -76,5 +88,5 @@ export function ingressInstaller(client: ApiClient, deps: ClientDependencies): R
     }
   };
   const worker: Runnable = { name, run: (signal) => queue.run(install, signal) };
-  return { name, run: (signal) => runServices([informer, worker], signal) };
+  return { name, run: (signal) => runServices([informer, classInformer, worker], signal) };
 }

@@ -114,7 +114,26 @@ describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () =>
     await served('/', '404', 'a.example.com');
   });
 
-  test.each(['contour', 'nginx-internal'])('the class %s is served once it exists, as its event says', async (name) => {
+  test('a class that is named after a controller is served only while there is no other controller', async () => {
+    const rules = [rule('a.example.com', row('/', 'web'))];
+    ingress({ name: 'public', spec: { ingressClassName: 'nginx-public', rules } });
+    await served('/', 'web /', 'a.example.com');
+    const spec = { controller: 'k8s.io/ingress-nginx' };
+    rig.server.seed(ingressClasses, { metadata: { name: 'nginx' }, spec } as never);
+    await served('/', '404', 'a.example.com');
+    await rig.until('an event', () => rig.events.some((event) => event.includes('nginx-public does not exist')));
+  });
+
+  test('an IngressClass of any name is reported if it comes without its controller', async () => {
+    const spec = { controller: 'ingress-controllers.konghq.com/kong' };
+    rig.server.seed(ingressClasses, { metadata: { name: 'kong' }, spec } as never);
+    ingress({ name: 'kong', spec: { ingressClassName: 'kong', rules: [rule('a.example.com', row('/', 'web'))] } });
+    await rig.until('an event', () =>
+      rig.events.some((event) => event.startsWith('ControllerNotFound: IngressClass kong')),
+    );
+  });
+
+  test.each(['contour', 'internal'])('the class %s is served once it exists, as its event says', async (name) => {
     ingress({ name: 'field', spec: { ingressClassName: name, rules: [rule('a.example.com', row('/', 'web'))] } });
     rig.server.seed(ingresses, {
       metadata: { name: 'legacy', namespace: 'shop', annotations: { 'kubernetes.io/ingress.class': name } },

@@ -8,6 +8,7 @@ import { events, ingressClasses, ingresses } from '../../../pkg/client/resources
 const entryPoints = 'traefik.ingress.kubernetes.io/router.entrypoints';
 const routerTls = 'traefik.ingress.kubernetes.io/router.tls';
 const middlewares = 'traefik.ingress.kubernetes.io/router.middlewares';
+const bodySize = { 'nginx.ingress.kubernetes.io/proxy-body-size': '8m' };
 
 interface Options {
   /** Without `.test`. Default: the name of the Ingress. */
@@ -53,7 +54,10 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
     ingress('prefix', {}, { path: '/cart' });
     ingress('slash', {}, { path: '/cart/' });
     ingress('rewrite', { 'nginx.ingress.kubernetes.io/rewrite-target': '/' }, { path: '/cart' });
-    ingress('other', { [entryPoints]: 'web' }, { ingressClassName: 'coxswain' });
+    ingress('default', { [entryPoints]: 'web' }, { ingressClassName: 'coxswain', path: '/cart' });
+    ingress('named', {}, { ingressClassName: 'traefik-internal' });
+    ingress('microk8s', { [middlewares]: 'shop-auth@kubernetescrd', ...bodySize }, { ingressClassName: 'public' });
+    ingress('other', { [entryPoints]: 'web', ...bodySize }, { ingressClassName: 'coxswain' });
     await rig.start();
     await cases.applied();
   });
@@ -67,6 +71,8 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
     ['tls', 404, 200],
     ['resolver', 404, 200],
     ['pair', 503, 200],
+    ['named', 200, 200],
+    ['microk8s', 503, 503],
     ['other', 308, 200],
   ])('the host %s responds with %i to HTTP, and with %i to HTTPS', async (name, http, https) => {
     expect(await cases.status(name)).toBe(http);
@@ -78,6 +84,11 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
     expect(await cases.status('prefix', { path: '/car' })).toBe(404);
   });
 
+  test("with only Traefik's annotations, an Ingress of the default class is routed as by Traefik", async () => {
+    expect(await cases.status('default', { path: '/cartoon' })).toBe(200);
+    expect(await cases.status('default', { path: '/cart', tls: true })).toBe(404);
+  });
+
   test('a prefix that ends with a slash needs it', async () => {
     expect(await cases.status('slash', { path: '/cart/' })).toBe(200);
     expect(await cases.status('slash', { path: '/cart' })).toBe(404);
@@ -87,7 +98,7 @@ describeWith(installed('/usr/sbin/haproxy'))('the class traefik, with a real pro
     await cases.hasEvent('Traefik ignores annotations that apply here: nginx.ingress.kubernetes.io/rewrite-target;');
     await cases.hasEvent('serving only HTTP are ignored; to apply them, use the class traefik');
     await rig.until('a duplicate is reported', () => reasonsOf('pair-overlap').includes('DuplicatePath'));
-    for (const name of ['plain', 'both', 'web', 'websecure', 'tls', 'pair-https']) {
+    for (const name of ['plain', 'both', 'web', 'websecure', 'tls', 'pair-https', 'default']) {
       expect(reasonsOf(name)).toEqual([]);
     }
   });

@@ -3,10 +3,11 @@ import { albAnnotation, albPrefix, hasAlbRedirect } from '../../../api/alb-annot
 import { parseFlag } from '../../../api/ingress-annotations.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 
-const appliedNames = /^(?:listen-ports|certificate-arn|ssl-redirect|inbound-cidrs|backend-protocol(?:-version)?)$/;
+const appliedNames =
+  /^(?:group\.(?:name|order)|listen-ports|certificate-arn|ssl-redirect|inbound-cidrs|backend-protocol(?:-version)?)$/;
 /** These place, name and monitor the load balancer. */
 const namesWithoutEffect =
-  /^(?:scheme|target-type|group\.name|tags|subnets|load-balancer-name|ip-address-type|ssl-policy|.*health.*|success-codes)$/;
+  /^(?:scheme|target-type|tags|subnets|load-balancer-name|ip-address-type|ssl-policy|.*health.*|success-codes)$/;
 
 /** Whether ignoring an annotation needs no event. */
 export function isCoveredAlbAnnotation(key: string): boolean {

@@ -1,7 +1,8 @@
 import { createSecureContext } from 'node:tls';
+import { allowHttpAnnotation } from '../../../api/gke-annotations.ts';
 import { ignoredAnnotationReason, nginxAnnotations, rejectedAnnotation } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { asksForAlb, asksForNginx } from '../../../api/ingress-classes.ts';
+import { intendedController, requestedClass } from '../../../api/ingress-classes.ts';
 import { checkDns1123Subdomain } from '../../../api/names.ts';
 import { parseSnippet } from '../../../api/nginx-snippets.ts';
 import { attempt } from '../../../base/errors.ts';
@@ -96,10 +97,10 @@ function rejectedSettings(ingress: Ingress, rejection: string): IngressSettings 
 function readOrReject(ingress: Ingress): IngressSettings {
   const { annotations = {} } = ingress.metadata;
   const values = nginxAnnotations(annotations);
-  if (annotations[traefikMiddlewares] && !asksForNginx(ingress)) {
+  if (annotations[traefikMiddlewares] && requestedClass(ingress) !== 'nginx') {
     return rejectedSettings(ingress, `annotation ${traefikMiddlewares}: it needs Traefik`);
   }
-  const isAlb = asksForAlb(ingress);
+  const isAlb = intendedController(ingress) === 'alb';
   const awsAnnotation = isAlb ? rejectedAlbAnnotation(ingress) : undefined;
   if (awsAnnotation !== undefined) return rejectedSettings(ingress, `annotation ${awsAnnotation}: it needs AWS`);
   try {
@@ -113,7 +114,7 @@ function readOrReject(ingress: Ingress): IngressSettings {
 }
 
 function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSettings {
-  const isNginx = asksForNginx(ingress);
+  const isNginx = intendedController(ingress) === 'nginx';
   const values = new AnnotationValues(texts);
   for (const name of texts.keys()) {
     const reason = isNginxAnnotation(name)
@@ -157,11 +158,17 @@ function read(ingress: Ingress, texts: ReadonlyMap<string, string>): IngressSett
   };
 }
 
+function isCoveredAnnotation(name: string, ingress: Ingress): boolean {
+  const controller = intendedController(ingress);
+  if (controller === 'alb' && isCoveredAlbAnnotation(name)) return true;
+  return traefikPorts.test(name) || (controller === 'gce' && name === allowHttpAnnotation);
+}
+
 function otherControllerWarnings(ingress: Ingress): readonly string[] {
   const { annotations = {} } = ingress.metadata;
   return Object.keys(annotations)
     .filter((name) => otherControllers.some((pattern) => pattern.test(name)) && annotations[name] !== '')
-    .filter((name) => !traefikPorts.test(name) && !(asksForAlb(ingress) && isCoveredAlbAnnotation(name)))
+    .filter((name) => !isCoveredAnnotation(name, ingress))
     .map((name) => `annotation ${name} is ignored: it is for another controller; use the prefix ${annotationPrefix}`);
 }
 

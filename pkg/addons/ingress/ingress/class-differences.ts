@@ -1,10 +1,12 @@
-/** Where a user of Traefik or of AWS gets another result. */
+/** Where a user of Traefik, AWS or GKE gets another result. */
 import { nginxAnnotations } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { asksForAlb, asksForNginx, asksForTraefik } from '../../../api/ingress-classes.ts';
+import { intendedController } from '../../../api/ingress-classes.ts';
 import { traefikScheme } from '../../../api/traefik-annotations.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import type { BackendProblem } from './service-backend.ts';
+
+const controllerTitles = { traefik: 'Traefik', alb: 'AWS', gce: 'GKE' } as const;
 
 function nginxAnnotationProblem(ingress: Ingress, controller: string): BackendProblem | undefined {
   const names = [...nginxAnnotations(ingress.metadata.annotations).keys()].map((name) => annotationPrefix + name);
@@ -14,10 +16,11 @@ function nginxAnnotationProblem(ingress: Ingress, controller: string): BackendPr
 }
 
 export function classDifference(ingress: Ingress): BackendProblem | undefined {
-  if (asksForTraefik(ingress)) return nginxAnnotationProblem(ingress, 'Traefik');
-  if (asksForAlb(ingress)) return nginxAnnotationProblem(ingress, 'AWS');
+  const controller = intendedController(ingress);
+  if (controller === 'nginx') return undefined;
+  if (controller !== undefined) return nginxAnnotationProblem(ingress, controllerTitles[controller]);
   const scheme = traefikScheme(ingress);
-  if (asksForNginx(ingress) || scheme === undefined) return undefined;
+  if (scheme === undefined) return undefined;
   const limit = `Traefik's annotations for serving only ${scheme.toUpperCase()}`;
   return { reason: 'IgnoredAnnotation', message: `${limit} are ignored; to apply them, use the class traefik` };
 }

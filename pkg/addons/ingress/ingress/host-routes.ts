@@ -1,6 +1,7 @@
 /** The routes of one host, from the rules of all Ingresses that name it. */
 import { onlyScheme } from '../../../api/ingress-classes.ts';
 import type { Action, Match, Route, Template } from '../model.ts';
+import { inAlbOrder } from './alb-order.ts';
 import { readAnnotations } from './annotations.ts';
 import { canarySplits, type Split } from './canaries.ts';
 import { isRegexRule, pathMatch, patternRanking, type IngressPath } from './locations.ts';
@@ -89,7 +90,9 @@ export function hostRoutes(
   allRules: readonly IngressPath[],
   context: RuleContext,
 ): readonly UnorderedRoute[] {
-  const rules = allRules.filter((rule) => !isCanary(rule)).sort((a, b) => Number(a.isDefault) - Number(b.isDefault));
+  const stableRules = allRules.filter((rule) => !isCanary(rule));
+  const albRules = inAlbOrder(stableRules);
+  const rules = albRules ?? stableRules.toSorted((a, b) => Number(a.isDefault) - Number(b.isDefault));
   const canaries = allRules.filter((rule) => isCanary(rule) && readAnnotations(rule.ingress).rejection === undefined);
   for (const canary of canaries.filter((row) => !row.isDefault && !rules.some((rule) => isSamePath(rule, row)))) {
     const message = `the canary for ${hostname}${canary.path} needs another Ingress with the same host and path`;
@@ -99,7 +102,7 @@ export function hostRoutes(
   reportDuplicates(hostname, rules, context);
   const isRegexHost = rules.some(isRegexRule);
   const rank = patternRanking(rules);
-  const routes = rules.flatMap((rule) => {
+  const routes = rules.flatMap((rule, position) => {
     const path = pathMatch(rule, isRegexHost);
     if (path === undefined) {
       const message = `path "${rule.path}" is not a regular expression; it is left out`;
@@ -112,6 +115,7 @@ export function hostRoutes(
       hostname,
       match: { path, ...(scheme !== undefined && { scheme }), ...conditions },
       targets,
+      ...(albRules !== undefined && { precedence: rules.length - position }),
       ...(isRegexHost && { precedence: rank(rule) }),
     }));
   });

@@ -1,6 +1,6 @@
 /** Turns the rules of Ingresses into matches. As in ingress-nginx, one rule can change how its whole host matches. */
 import { needsRegex } from '../../../api/ingress-annotations.ts';
-import { asksForTraefik, isGlobPath } from '../../../api/ingress-classes.ts';
+import { intendedController, isGlobPath } from '../../../api/ingress-classes.ts';
 import type { HTTPIngressPath, Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
 import { isPathPattern, toPcre } from '../haproxy/patterns.ts';
 import { escapeRegex } from '../haproxy/quoting.ts';
@@ -10,6 +10,8 @@ import { readAnnotations } from './annotations.ts';
 export interface IngressPath {
   readonly ingress: Ingress;
   readonly hostname: string;
+  /** The position in `spec.rules`. */
+  readonly ruleIndex: number;
   readonly path: string;
   readonly pathType: HTTPIngressPath['pathType'];
   /** Undefined for a host that has neither paths nor a default backend. */
@@ -39,17 +41,18 @@ export function rulesOf(ingress: Ingress, aliases: ReadonlyMap<string, readonly 
   const { isNginx } = readAnnotations(ingress);
   const { rules = [], defaultBackend } = ingress.spec;
   const namesOf = (host: string): readonly string[] => [host, ...(aliases.get(host) ?? [])];
-  const pathRules = rules.flatMap(({ host = '', http }) =>
-    (http?.paths ?? []).flatMap(({ path, pathType, backend }) =>
-      namesOf(host).map((hostname) => ({ ingress, hostname, ...(path ? { path, pathType } : allPaths), backend })),
-    ),
+  const pathRules = rules.flatMap(({ host = '', http }, ruleIndex) =>
+    (http?.paths ?? []).flatMap(({ path, pathType, backend }) => {
+      const rule = { ingress, ruleIndex, ...(path ? { path, pathType } : allPaths), backend };
+      return namesOf(host).map((hostname) => ({ ...rule, hostname }));
+    }),
   );
   const servesOtherHosts = !isNginx || rules.length === 0;
   const allHosts = [...ruleHosts(ingress), ...(servesOtherHosts ? [''] : [])];
   // ingress-nginx applies the annotations to a host without paths, which is how some Ingresses redirect a host.
   const pathlessHosts = isNginx ? rules.flatMap(({ host, http }) => (host && http === undefined ? [host] : [])) : [];
   const defaultHosts = new Set((defaultBackend === undefined ? pathlessHosts : allHosts).flatMap(namesOf));
-  const defaultRule = { ingress, ...allPaths, backend: defaultBackend };
+  const defaultRule = { ingress, ruleIndex: rules.length, ...allPaths, backend: defaultBackend };
   return [
     ...pathRules.map((rule) => ({ ...rule, isDefault: false })),
     ...[...defaultHosts].map((hostname) => ({ ...defaultRule, hostname, isDefault: true })),
@@ -92,8 +95,9 @@ export function pathMatch(rule: IngressPath, isRegexHost: boolean): Match['path'
   const value = encoded(rule.path);
   if (rule.pathType === 'Exact') return { kind: 'exact', value };
   if (isGlobPath(rule.ingress, rule)) return globMatch(value);
-  const isNginxText = rule.pathType === 'ImplementationSpecific' && readAnnotations(rule.ingress).isNginx;
-  return { kind: isNginxText || asksForTraefik(rule.ingress) ? 'start' : 'prefix', value };
+  const { isNginx, values } = readAnnotations(rule.ingress);
+  const isNginxText = rule.pathType === 'ImplementationSpecific' && (isNginx || values.size > 0);
+  return { kind: isNginxText || intendedController(rule.ingress) === 'traefik' ? 'start' : 'prefix', value };
 }
 
 /** Returns a function that ranks the patterns of a host: the longest first, and then in reverse alphabetical order. */

@@ -1,11 +1,12 @@
 /** What happens to a request that matches a rule, in the order in which ingress-nginx does it. */
 import { rewriteTarget } from '../../../api/ingress-annotations.ts';
 import { annotationPrefix } from '../../../api/ingress-auth.ts';
-import { asksForAlb, asksForTraefik } from '../../../api/ingress-classes.ts';
+import { intendedController } from '../../../api/ingress-classes.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Action, Backend, HttpsPorts } from '../model.ts';
 import { readAnnotations } from './annotations.ts';
+import { cloudServiceProblem } from './cloud-services.ts';
 import { customHeaders } from './custom-headers.ts';
 import { errorPages, resolveDefaultBackend, unavailableHeaders } from './default-backend.ts';
 import { isAcmeChallenge, type IngressAccess } from './ingress-access.ts';
@@ -69,6 +70,8 @@ function responseHeaders(
   const close = (problem: string): undefined => {
     report(rule, { reason: 'UnsupportedAnnotation', message: `${problem}; requests get status 503` });
   };
+  const serviceProblem = cloudServiceProblem(rule, view);
+  if (serviceProblem !== undefined) return close(serviceProblem);
   const owner = snippetOwner(rule.hostname) ?? rule.ingress;
   const host = readAnnotations(owner);
   if (host.rejection !== undefined) {
@@ -100,15 +103,19 @@ function ruleDescription(rule: IngressPath, { snippetOwner }: RuleContext): read
 function httpsRedirect(rule: IngressPath, checks: Checks, context: RuleContext): readonly Action[] {
   const { redirectToHttps, passesTlsThrough, keepsTrailingSlash } = readAnnotations(rule.ingress);
   const needsTls = passesTlsThrough || checks.connection.length > 0;
-  const isAlb = asksForAlb(rule.ingress);
-  const redirectsByDefault = needsTls || (!isAlb && !asksForTraefik(rule.ingress) && context.hasCertificate(rule));
+  const controller = intendedController(rule.ingress);
+  const isLikeNginx = controller === undefined || controller === 'nginx';
+  const redirectsByDefault = needsTls || (isLikeNginx && context.hasCertificate(rule));
   if (isAcmeChallenge(rule.path) || !(redirectToHttps ?? redirectsByDefault)) return [];
-  return [{ kind: 'require-https', status: isAlb ? 301 : 308, ports: context.httpsPorts, keepsTrailingSlash }];
+  const status = controller === 'alb' ? 301 : 308;
+  return [{ kind: 'require-https', status, ports: context.httpsPorts, keepsTrailingSlash }];
 }
 
 function rewrite(rule: IngressPath): readonly Action[] {
-  const { values, forwardedPrefix } = readAnnotations(rule.ingress);
-  const target = rule.isDefault ? undefined : rewriteTarget(values, rule.path);
+  const { values, forwardedPrefix, isNginx } = readAnnotations(rule.ingress);
+  // ingress-nginx also rewrites the requests for the default backend of a named host.
+  if (rule.isDefault && (!isNginx || rule.hostname === '')) return [];
+  const target = rewriteTarget(values, rule.path);
   const pattern = pathPattern(rule);
   if (target === undefined || pattern === undefined) return [];
   return [{ kind: 'rewrite', pattern, target, forwardedPrefix }];

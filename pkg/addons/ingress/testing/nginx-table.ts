@@ -132,6 +132,33 @@ const paths: readonly Row[] = [
     spec: { defaultBackend: toApi },
     exchanges: [['/b', 'api /b'], [{ host: 'unknown.HOST' }, 404]],
   },
+  {
+    name: 'a rewrite target other than the root also applies to the default backend',
+    annotations: { 'rewrite-target': '/$2' },
+    paths: ['/a(/|$)(.*) ImplementationSpecific'],
+    spec: { defaultBackend: toApi },
+    exchanges: [['/a/x', 'web /x'], ['/b?q=1', 'api /?q=1']],
+  },
+  {
+    name: 'with annotations of ingress-nginx, a path of any class is ImplementationSpecific as it is there',
+    annotations: { 'ssl-redirect': 'false' },
+    paths: ['/api ImplementationSpecific'],
+    spec: defaultClass,
+    exchanges: [['/apis', 'web /apis']],
+  },
+  ...['nginx-public', 'my-nginx', 'public', 'webapprouting.kubernetes.azure.com'].map((ingressClassName): Row => ({
+    name: `the class ${ingressClassName} has the defaults of ingress-nginx`,
+    spec: { ingressClassName },
+    exchanges: [['/', 'web /'], [upload(1024 ** 2 + 1), 413]],
+  })),
+  { name: 'a wrong class', spec: { ingressClassName: 'nginxx' }, exchanges: [['/', 404]], event: 'does not exist' },
+  {
+    name: 'a class of the controller of F5',
+    annotations: { 'nginx.org/basic-auth-secret': 'users' },
+    spec: { ingressClassName: 'nginx-plus' },
+    exchanges: [['/', 404]],
+    event: 'does not exist',
+  },
   { name: 'the older Ingress gets a path', others: [{ paths: ['/ Prefix api'] }], exchanges: [['/', 'web /']], event: 'also has' },
   { name: 'aliases', annotations: { 'server-alias': 'a.HOST, b.HOST' }, exchanges: [[{ host: 'b.HOST' }, 'web /']] },
   {
@@ -611,6 +638,8 @@ const rejected: readonly Row[] = [
   ['configuration-snippet', 'allow office;'],
   ['configuration-snippet', 'return 444;'],
   ['configuration-snippet', 'return 200 $host;'],
+  ['modsecurity-snippet', 'SecRuleEngine DetectionOnly\nSecAction "id:1,ctl:ruleEngine=On"'],
+  ['modsecurity-snippet', 'Include /etc/nginx/rules.conf'],
   ['custom-headers', 'missing'],
   ['custom-headers', 'shop/multiline'],
   ['ssl-ciphers', 'TLS_AES_128_GCM_SHA256'],
@@ -646,6 +675,7 @@ const ignored: readonly Row[] = [
     'proxy-http-version': '1.0',
     'upstream-hash-by-subset': 'true',
     'mirror-target': 'http://mirror.test',
+    'modsecurity-snippet': 'SecRuleEngine DetectionOnly',
   }).map(
     ([name, value]): Row => ({
       name: `${name} changes neither access nor the response`,
