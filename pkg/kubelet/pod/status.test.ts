@@ -134,6 +134,12 @@ describe('podStatus', () => {
     });
   });
 
+  test('a terminated pod is not ready to start containers, even if the runtime still lists its sandbox as ready', () => {
+    const exited = container({ state: 'CONTAINER_EXITED' });
+    const finalStatus = status({ state: state([exited]), terminated: true });
+    expect(conditions(finalStatus)).toMatchObject({ PodReadyToStartContainers: 'False' });
+  });
+
   test('before anything runs: Pending, ContainerCreating', () => {
     const found = status({});
     expect(found.phase).toBe('Pending');

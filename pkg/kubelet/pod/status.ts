@@ -46,7 +46,8 @@ export function podStatus(inputs: StatusInputs): PodStatus {
     statuses: [...init, ...main],
     previous: previous?.conditions ?? [],
     resize: inputs.resizeConditions ?? [],
-    sandboxReady: !sandboxChange(pod, state).changed,
+    // containerd can still list a sandbox as ready just after it has stopped it, and no status follows the final one.
+    sandboxReady: !inputs.terminated && !sandboxChange(pod, state).changed,
     sandboxProblem: sandboxProblem(inputs),
     restartsAll,
     disruption: verdict?.isDisruption === true ? (verdict.disruption ?? verdict.message) : undefined,
