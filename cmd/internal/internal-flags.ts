@@ -20,6 +20,7 @@ export const internalFlags: readonly OptionRow[] = [
     type: 'list',
     description: 'forward: addresses of the nodes, to which node ports are forwarded.',
   },
+  { name: 'in-container', type: 'bool', description: 'forward: the host is a container of the docker driver.' },
   { name: 'listen', type: 'string', description: 'uplink: path of a socket.' },
   { name: 'lab-dir', type: 'string', description: "forward, uplink: directory of the cluster's namespaces and nodes." },
 ];

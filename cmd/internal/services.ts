@@ -86,6 +86,7 @@ function forwarderServices(
   const apiServer = { host, port: Number(port) };
   const kubeconfig = options.required('kubeconfig');
   const stateFile = options.required('state-file');
+  const isInContainer = options.bool('in-container');
   const directories = linkDirectories(root);
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
   return [
@@ -94,7 +95,7 @@ function forwarderServices(
     // An offline cluster reaches other clusters through the forwarder.
     ...(config.network.offline ? [nodeResolver(socketsInSandbox(), { ...directories, isOffline: true, logger })] : []),
     new ServiceForwarder(
-      { kubeconfig, stateFile, ...directories, nodes: options.list('machines'), open: openHostPorts },
+      { kubeconfig, stateFile, ...directories, nodes: options.list('machines'), open: openHostPorts, isInContainer },
       deps,
     ),
     ...dashboardServers(options, hostNetworkFd + 1),

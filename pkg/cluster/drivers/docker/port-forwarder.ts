@@ -20,6 +20,7 @@ import { hostServiceEnvironment } from '../../host/cluster-environment.ts';
 
 const exitWaitMs = 5_000;
 const allowMsMax = 60_000;
+const publishMsMax = 30_000;
 const fallbackMs = 200;
 
 /**
@@ -65,10 +66,21 @@ export class PortForwarder {
     writeFileSync(forwarderFiles.pid.pathIn(this.#stateDirectory), String(child.pid ?? ''));
   }
 
-  /** Tells the process the administrator's credentials and the nodes, which change with a reset or a new worker. */
+  /**
+   * Tells the process the administrator's credentials and the nodes, which change with a reset or a new worker. Resolves
+   * when it has opened the ports of the Services, so that their URLs work after a start.
+   */
   async publish(kubeconfig: string, nodes: readonly { readonly ip: string }[]): Promise<void> {
-    await forwarderFiles.kubeconfig.write(this.#stateDirectory, kubeconfig);
-    await forwarderFiles.addresses.write(this.#stateDirectory, nodes.map(({ ip }) => ip).join());
+    const directory = this.#stateDirectory;
+    const addresses = nodes.map(({ ip }) => ip).join();
+    const hasAddresses = readValue(forwarderFiles.addresses.pathIn(directory)) === addresses;
+    if (!hasAddresses || readValue(forwarderFiles.kubeconfig.pathIn(directory)) !== kubeconfig.trim()) {
+      // The process then opens all ports again.
+      await forwarderFiles.ports.remove(directory);
+      await forwarderFiles.addresses.write(directory, addresses);
+      await forwarderFiles.kubeconfig.write(directory, kubeconfig);
+    }
+    await poll(() => forwarderFiles.ports.existsIn(directory) || !this.isRunning, publishMsMax);
   }
 
   /** Resolves when the container reaches exactly these ports of the host's loopback interface. See offer-host.ts. */

@@ -50,6 +50,7 @@ export interface SandboxNetworkOptions {
   /** A function, because the result changes while a cluster is being created. */
   readonly cluster: () => NetworkedCluster;
   readonly settings: NetworkSettings;
+  /** Set only in the container of the docker driver. */
   readonly listenAddress?: string | undefined;
   readonly engineHost?: EngineHost | undefined;
 }
@@ -275,6 +276,7 @@ export class SandboxNetwork {
         ...['--kubeconfig', adminFile, '--state-file', sandboxFiles.ports.pathIn(this.#paths.root)],
         ...['--page-file', sandboxFiles.dashboard.pathIn(this.#paths.root)],
         ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
+        ...(this.#options.listenAddress === undefined ? [] : ['--in-container']),
       ],
       [fileDescriptor(api), hostNetwork, fileDescriptor(dashboard), ...(registry ? [fileDescriptor(registry)] : [])],
     );

@@ -67,6 +67,19 @@ test.each([
   expect(await holderWith(1, 'ingress')).toBe('a/ingress');
 });
 
+test("in the docker driver's container, a load balancer gets only its node port", async () => {
+  const open = jest.fn(async (requests: readonly PortRequest[]) => requests.map(() => undefined));
+  const stateFile = path.join(temporaryDirectory('forward-'), 'ports.json');
+  const forwarder = new ServiceForwarder(
+    { kubeconfig: '', stateFile, nodes: ['192.0.2.10'], isInContainer: true, open },
+    { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger },
+  );
+  const spec = { type: 'LoadBalancer', ports: [{ port: 80, nodePort: 30080 }] } as const;
+  const withNodePort = services.slice(0, 1).map((service) => ({ ...service, spec }));
+  await forwarder.sync(withNodePort, []);
+  expect(open.mock.calls).toMatchObject([[[{ candidates: [30080, 0] }]]]);
+});
+
 describe('a mapping that takes port 8080', () => {
   const node = '192.0.2.10';
   const ingress = '192.0.2.0';

@@ -65,6 +65,11 @@ export interface ServiceForwarderOptions {
   readonly nodes: readonly string[];
   /** Whether the ports are opened on the only node, and not on the host. */
   readonly isOnNode?: boolean;
+  /**
+   * Whether this is the container of the docker driver, whose host has the actual forwarder. Only node ports are then
+   * opened, for the builder's pushes to a registry in the cluster. Any other port could hide one of the host's.
+   */
+  readonly isInContainer?: boolean;
   readonly open: OpenPorts;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
   readonly pass?: typeof forwardTraffic;
@@ -208,11 +213,14 @@ export class ServiceForwarder implements Runnable {
     const stopWatching =
       stateDirectory === undefined ? undefined : watchPath(stateDirectory, watched, () => queue.add('ports'));
     const sync = async (): Promise<void> => {
+      await Promise.all([informer, classes, slices].map((source) => source.waitForSync({ signal })));
       const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
       this.#requests = stateDirectory === undefined ? [] : (stateFiles.requestedPorts.read(stateDirectory) ?? []);
       const withEndpoints = new Set(slices.list().flatMap(servedBy));
       const reservedPorts = hostNetworkPorts(slices.list(), this.#options.nodes);
       await this.sync(informer.list(), classes.list(), mappings, withEndpoints, reservedPorts);
+      // The ingress controller must get the host's ports.
+      if (this.#options.isInContainer === true) return;
       if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
       const served = [...withEndpoints].flatMap((key) => informer.get(key) ?? []);
       await tryEach(served.filter(isOfIngressController), (service) => this.#annotate(client, service, signal));
@@ -259,9 +267,11 @@ export class ServiceForwarder implements Runnable {
     withEndpoints: ReadonlySet<string> = new Set(),
     reservedPorts: ReadonlySet<string> = new Set(),
   ): Promise<void> {
-    const { nodes, isOnNode = false } = this.#options;
+    const { nodes, isOnNode = false, isInContainer = false } = this.#options;
     this.#serving = servingOrder(this.#serving, rows, withEndpoints);
-    const planned = planPorts(rows, nodes, classes, this.#serving);
+    const planned = planPorts(rows, nodes, classes, this.#serving).filter(
+      ({ kind }) => !isInContainer || kind === 'NodePort',
+    );
     const ofServices = this.#isKindCluster ? portsOfKindCluster(planned, rows) : planned;
     const published = isOnNode
       ? portsOnNode(ofServices, rows, this.#serving, reservedPorts)
