@@ -1,4 +1,5 @@
-import { activatingVariables, assignment, restoringVariables } from './docker-variables.ts';
+import { activatingVariables } from '../../pkg/cluster/host/docker-env-variables.ts';
+import { assignment, restoringVariables } from './docker-variables.ts';
 
 test.each([{}, { DOCKER_HOST: 'tcp://engine.test:2376', DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: '/a&b c' }])(
   '--unset restores %j',

@@ -5,9 +5,9 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache.ts';
 import { dockerClients } from '../../../pkg/cluster/builder/install-buildkit.ts';
 import type { CommandResult } from '../../../pkg/cluster/model/contracts/node.ts';
-import { clusterDirectory, containerName } from '../../../pkg/cluster/drivers/docker/container-config.ts';
+import { clusterDirectory, containerName, volumeMount } from '../../../pkg/cluster/drivers/docker/container-config.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { forwarderFiles } from '../../../pkg/cluster/model/state/layout.ts';
+import { forwarderFiles, userCacheFiles } from '../../../pkg/cluster/model/state/layout.ts';
 import { fetchBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { nodeImage } from './node-image.ts';
 
@@ -39,8 +39,9 @@ beforeAll(async () => {
   await nodeImage();
   await coxswain('create', '--driver=docker', '--quick');
   // The engine has no network.
-  await inContainer('mkdir', '-p', cache.pathOf(cacheParts.programs));
-  await mustRun('docker', ['cp', await fetchBuildKit(), `${container}:${cache.pathOf(cacheParts.programs)}`]);
+  const sharedPrograms = userCacheFiles.buildPrograms.pathIn(`${volumeMount.Target}/cache/coxswain`);
+  await inContainer('mkdir', '-p', sharedPrograms);
+  await mustRun('docker', ['cp', await fetchBuildKit(), `${container}:${sharedPrograms}`]);
 });
 afterAll(() => coxswain('delete', '--force'));
 
@@ -102,4 +103,17 @@ test("docker-env points the host's client at the cluster's build engine, also af
   await coxswain('kubectl', 'run', 'direct', '--image=tagged:1', '--restart=Never', '--', 'wc', '-c', '/text/large');
   await coxswain('kubectl', 'wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=120s', 'pod/direct');
   expect(await coxswain('kubectl', 'logs', 'direct')).toBe('5000000 /text/large\n');
+});
+
+test('a shell with the variables of docker-env deletes and creates the cluster, and builds in the new one', async () => {
+  write({ Dockerfile: 'FROM busybox\nCOPY edited /' });
+  const script = `coxswain() { node dist/coxswain/start.cjs "$@"; }
+    eval "$(coxswain docker-env --shell=sh)"
+    coxswain delete --force
+    coxswain create --driver=docker --quick
+    "$0" build -t again:1 "$1"`;
+  const buildx = path.join(await fetchBuildKit(), dockerClients.buildx);
+  const env = { KUBECONFIG: path.join(directory, 'kubeconfig'), XDG_STATE_HOME: directory };
+  await mustRun('sh', ['-ec', script, buildx, project], { env });
+  expect(await coxswain('image', 'list')).toContain('again:1');
 });

@@ -1,5 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
+import { BuildCache, cacheParts } from '../../builder/build-cache.ts';
+import { builderSockets } from '../../builder/socket-paths.ts';
+import { activatingVariables } from '../../host/docker-env-variables.ts';
+import { usableSocketPath } from '../../host/usable-socket-path.ts';
+import { forwarderFiles } from '../../model/state/layout.ts';
 import { addressOf, engineAddresses } from './engine-address.ts';
 
 test.each([
@@ -28,4 +33,30 @@ test("names a damaged file of Docker's", () => {
   const directory = temporaryDirectory('docker-');
   writeFileSync(`${directory}/config.json`, '{');
   expect(() => engineAddresses({ DOCKER_CONFIG: directory })).toThrow(`cannot read ${directory}/config.json`);
+});
+
+describe.each([
+  ['the namespaces driver', new BuildCache('/state').pathOf(cacheParts.sockets, builderSockets.service)],
+  ['the docker driver', forwarderFiles.buildSocket.pathIn('/state')],
+  ['a path with a space', forwarderFiles.buildSocket.pathIn('/my state')],
+])('a shell with the docker-env of %s', (_, socket) => {
+  async function activated(original: Readonly<Record<string, string>>) {
+    return { ...original, ...activatingVariables(original, await usableSocketPath(socket)) };
+  }
+
+  test('keeps its earlier DOCKER_HOST', async () => {
+    const addresses = engineAddresses(await activated({ DOCKER_HOST: 'unix:///engine.sock' }));
+    expect(addresses).toMatchObject([{ url: 'unix:///engine.sock', options: { socketPath: '/engine.sock' } }]);
+  });
+
+  test('keeps the default sockets', async () => {
+    const original = { DOCKER_CONFIG: temporaryDirectory('docker-') };
+    const urls = engineAddresses(await activated(original)).map(({ url }) => url);
+    expect(urls).toEqual(engineAddresses(original).map(({ url }) => url));
+  });
+
+  test('uses a DOCKER_HOST that the user has set since', async () => {
+    const env = { ...(await activated({})), DOCKER_HOST: 'unix:///later.sock' };
+    expect(engineAddresses(env)).toMatchObject([{ url: 'unix:///later.sock' }]);
+  });
 });

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerOptions } from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
+import { deactivatingVariables, selectsBuilder } from '../../host/docker-env-variables.ts';
 import { invokingUser, type Environment } from '../../host/host-user.ts';
 import { ClusterError } from '../../model/contracts/cluster-error.ts';
 import { listDirectory } from '../../host/proc.ts';
@@ -113,8 +114,15 @@ function defaultSockets(env: Environment, home: string, platform: NodeJS.Platfor
 /**
  * Returns the addresses to try, in order. As for the docker command, DOCKER_HOST wins over DOCKER_CONTEXT, which wins
  * over the current context. Without any of them, Podman's CONTAINER_HOST or the default sockets of both engines apply.
+ * A shell that has the variables of `coxswain docker-env` keeps the engine that it had before.
  */
 export function engineAddresses(env: Environment, platform = process.platform): readonly EngineAddress[] {
+  if (!selectsBuilder(env)) return selectedAddresses(env, platform);
+  const addresses = selectedAddresses({ ...env, ...deactivatingVariables(env) }, platform);
+  return addresses.map(({ url, origin, tlsDirectory }) => addressOf(url, origin, env, tlsDirectory));
+}
+
+function selectedAddresses(env: Environment, platform: NodeJS.Platform): readonly EngineAddress[] {
   if (env['DOCKER_HOST'])
     return [{ url: env['DOCKER_HOST'], origin: 'DOCKER_HOST', tlsDirectory: env['DOCKER_CERT_PATH'], options: {} }];
   const { home } = invokingUser(env);
