@@ -7,6 +7,7 @@ import {
   loopbackPortsOf,
   mountsInContainer,
   type ContainerRequest,
+  withoutPropagation,
 } from './container-config.ts';
 import type { EngineFacts } from './engine.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
@@ -49,6 +50,13 @@ test('a Windows path is bound once, and is writable if any of its mounts is', ()
     { Type: 'bind', Source: 'C:\\src', Target: first, ReadOnly: false },
     { Type: 'bind', Source: 'D:\\src', Target: third, ReadOnly: true },
   ]);
+});
+
+test("a path gets the host's later mounts if any of its mounts asks for them", () => {
+  const mount = { hostPath: '/src', nodePath: '/a', readOnly: false };
+  const config = configOf({ settings: { ...plain, mounts: [mount, { ...mount, nodePath: '/b', followsHost: true }] } });
+  expect(config.HostConfig?.Mounts?.[1]?.BindOptions).toEqual({ Propagation: 'rslave' });
+  expect(withoutPropagation(config).HostConfig?.Mounts?.[1]).not.toHaveProperty('BindOptions');
 });
 
 test("the container reaches only the allowed ports, proxies and mirrors of the host's loopback interface", () => {

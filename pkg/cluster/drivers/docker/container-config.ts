@@ -53,6 +53,9 @@ function bindsOf(mounts: readonly HostMount[]): Docker.MountConfig {
     Source,
     Target: pathInContainer(Source),
     ReadOnly: mounts.every(({ hostPath, readOnly }) => hostPath !== Source || readOnly),
+    ...(mounts.some(({ hostPath, followsHost }) => hostPath === Source && followsHost) && {
+      BindOptions: { Propagation: 'rslave' },
+    }),
   }));
 }
 
@@ -140,4 +143,10 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
 export function withKernelModules(config: Docker.ContainerCreateOptions): Docker.ContainerCreateOptions {
   const modules = { Type: 'bind', Source: '/lib/modules', Target: '/lib/modules', ReadOnly: true } as const;
   return { ...config, HostConfig: { ...config.HostConfig, Mounts: [...(config.HostConfig?.Mounts ?? []), modules] } };
+}
+
+/** Keeps the labels, so that the next start does not replace the container. */
+export function withoutPropagation(config: Docker.ContainerCreateOptions): Docker.ContainerCreateOptions {
+  const Mounts = config.HostConfig?.Mounts?.map(({ BindOptions: _, ...mount }) => mount);
+  return { ...config, HostConfig: { ...config.HostConfig, Mounts } };
 }

@@ -11,7 +11,14 @@ import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, labelFilter } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
-import { configLabel, containerConfig, containerName, portLabel, withKernelModules } from './container-config.ts';
+import {
+  configLabel,
+  containerConfig,
+  containerName,
+  portLabel,
+  withKernelModules,
+  withoutPropagation,
+} from './container-config.ts';
 import { waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
 import { engineRefusalFix, isConflict, startContainer, unlessMissing } from './engine.ts';
@@ -80,27 +87,41 @@ export class DockerDriver {
     const fits = row !== undefined && hasUsableImage && hasSettings;
     if (isRunning && !fits) await shutDown();
     const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config);
-    const cluster = new ClusterContainer(container, label);
-    if (isRunning && fits) await this.#update(cluster);
-    await progress.phase('container started', async (detail) => {
+    const keepsRunning = isRunning && fits;
+    if (keepsRunning) await this.#update(new ClusterContainer(container, label));
+    const cluster = await progress.phase('container started', async (detail) => {
       detail('copying Coxswain');
-      if (!(await cluster.has(this.#options))) await cluster.install(this.#options);
-      const files = [
-        { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
-        await loginsFile(settings.network, process.env),
-        // The next boot drops the copy that `#update` made, because the image is now this release's.
-        ...(fits && isRunning ? [] : [{ target: '/use-nodes-of-image', content: '', mode: 0o644 }]),
-      ];
-      await container.putArchive(archiveOf(files), { path: '/' });
-      if (!fits || !isRunning) {
-        await this.#objects.forwarder.cleanUp();
-        await startContainer(container, "the cluster's container");
+      try {
+        return await this.#boot(container, cas, keepsRunning);
+      } catch (err) {
+        // Only the engine knows whether a path is on a private mount of its host, as in a virtual machine it may be.
+        if (!isConflict(err, 'propagation')) throw err;
+        progress.note("Warning: a mounted path is private on the engine's host, so no later mount reaches the nodes");
+        return this.#boot(await this.#replaceContainer(withoutPropagation(config)), cas, false);
       }
-      await waitForBoot(container, "the cluster's container");
     });
     await this.#objects.list();
     this.#objects.forwarder.start(this.#options.bundle);
     await this.applyLoopbackPorts();
+    return cluster;
+  }
+
+  /** Gives a container its files, and starts it unless it is running. */
+  async #boot(container: Docker.Container, cas: string, isRunning: boolean): Promise<ClusterContainer> {
+    const cluster = new ClusterContainer(container, this.#objects.engine.label);
+    if (!(await cluster.has(this.#options))) await cluster.install(this.#options);
+    const files = [
+      { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
+      await loginsFile(clusterSettingsOf(this.#options.spec).network, process.env),
+      // The next boot drops the copy that `#update` made, because the image is now this release's.
+      ...(isRunning ? [] : [{ target: '/use-nodes-of-image', content: '', mode: 0o644 }]),
+    ];
+    await container.putArchive(archiveOf(files), { path: '/' });
+    if (!isRunning) {
+      await this.#objects.forwarder.cleanUp();
+      await startContainer(container, "the cluster's container");
+    }
+    await waitForBoot(container, "the cluster's container");
     return cluster;
   }
 

@@ -144,6 +144,7 @@ const conflictPatterns = {
   subnet: /overlaps|already used/,
   name: /name .*is already in use/,
   mount: /bind source path does not exist|mounts denied|statfs /i,
+  propagation: /is not a shared or slave mount/,
 } as const;
 
 /** Whether the engine rejected a request because of a host port, its address pools, a subnet, a name or a mount. */

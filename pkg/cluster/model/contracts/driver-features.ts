@@ -38,7 +38,14 @@ interface DriverTraits {
 
 export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
   namespaces: { nodeKind: 'Linux namespaces', hasFeatures: true, isSelfContained: true },
-  docker: { nodeKind: 'in a container', hasFeatures: true, isSelfContained: false },
+  docker: {
+    nodeKind: 'in a container',
+    hasFeatures: true,
+    isSelfContained: false,
+    alternatives: {
+      tunnel: advice`reach a Service with ${coxswain('url')}, or on Linux use ${setting('driver', 'namespaces')}`,
+    },
+  },
   vagrant: {
     nodeKind: 'virtual machines',
     hasFeatures: false,
