@@ -75,6 +75,11 @@ test.each(['29933703', '792c2856', '456152e0', 'ece46db3'])(
   },
 );
 
+test("a container gets the volume of a container's file of format 8", async () => {
+  const files = await restoredFiles(await openOn('node-1', path.join(stores, 'ece46db3/container.tar')));
+  expect(Object.values(files)).toEqual(['written before the save\n']);
+});
+
 test('a cluster of kubeadm is rejected, and leaves no files', async () => {
   const work = temporaryDirectory('work-');
   await expect(openOn('m-k8s', path.join(stores, '456152e0/cluster.tar'), work)).rejects.toThrow('created by kubeadm');

@@ -236,6 +236,15 @@ test('a file of release 1.36.0 is restored, and its token stays valid', async ()
   expect(output).toContain('1.36.0-1c249d7422');
 });
 
+test('a file of format 8 is restored with its volume', async () => {
+  await cluster?.stop();
+  const released = 'test/repository/releases/stores/ece46db3/container.tar';
+  cluster = await new CoxswainContainer().withSavedCluster(released).start();
+  const script = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
+  const { output } = await cluster.exec(['kubectl', '-n', 'sample', 'exec', 'deploy/web', '--', 'sh', '-c', script]);
+  expect(output).toBe('written before the save\n1000:2000 640\n');
+});
+
 test('an invalid file is rejected before any container is created', async () => {
   const other = path.join(folder, 'pod.yaml');
   writeFileSync(other, 'kind: Pod\n');

@@ -93,6 +93,11 @@ test.each([
   await expectStartWithRecord(`${directory}/coxswain-${sample}.json`, nodes);
 });
 
+test("a container's file of release 4.0.0 becomes a quick cluster with its volume", async () => {
+  await run('coxswain create --from "$SAMPLES/../ece46db3/container.tar"');
+  await expectSavedNote();
+});
+
 async function expectStartWithRecord(record: string, nodes: readonly string[]): Promise<void> {
   await run(`coxswain stop sample
     sed "s|/home/user|$PWD|" "${record}" > coxswain/clusters/sample/coxswain-cluster.json

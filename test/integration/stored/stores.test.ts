@@ -113,6 +113,7 @@ describe('release 4.0.0', () => {
   test.each([
     ['cluster.tar', ['m-k8s', 'w1-k8s']],
     ['quick-cluster.tar', ['m-k8s']],
+    ['container.tar', ['m-k8s']],
   ])('%s opens as format 8, with its nodes', async (file, names) => {
     const { manifest } = await openSavedFile(path.join(directory, file), 'cluster');
     expect(manifest.version).toBe(8);
