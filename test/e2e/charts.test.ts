@@ -4,8 +4,10 @@ import { once } from 'node:events';
 import { freePort } from '../../pkg/base/testing/free-ports.ts';
 import { until } from '../../pkg/base/testing/until.ts';
 import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import type { PublishedPort } from '../../pkg/cluster/model/contracts/node.ts';
 import { OrdinaryUser } from '../support/ordinary-user.ts';
 import { TestCluster } from '../support/test-cluster.ts';
+import { testDriver } from '../support/test-driver.ts';
 
 jest.setTimeout(900_000);
 
@@ -67,9 +69,9 @@ const curl = (url: string, ...flags: readonly string[]): Promise<string> =>
   mustRun('curl', ['--silent', '--show-error', '--fail', '--noproxy', '*', '--max-time', '20', ...flags, url]);
 
 describe.each([
-  { title: 'a quick cluster without root', flags: ['--quick'], isRootless: true },
+  { title: 'a quick cluster', flags: ['--quick'], isRootless: testDriver() === 'namespaces' },
   { title: 'a kubeadm cluster', flags: ['--disable=metrics-server'], isRootless: false },
-])('$title', ({ flags, isRootless }) => {
+])('$title, rootless: $isRootless', ({ flags, isRootless }) => {
   let cluster: TestCluster;
   let ports: { readonly ingress: number; readonly service: number };
   const url = async (reference: string, of = cluster): Promise<string> =>
@@ -144,6 +146,24 @@ describe.each([
     for (const route of status.routes) expect(await curl(route.url)).toBe('hello\n');
   });
 
+  test('pods reach a local host at the port of the host, which stays the same', async () => {
+    const version = (): Promise<string> =>
+      cluster.kubectl('get', '--namespace=kube-system', 'service/ingress', '-o=jsonpath={.metadata.resourceVersion}');
+    const versionBefore = await version();
+    const pages = await inEachPod(`wget -T 20 -q -O - http://shop.localhost:${ports.ingress}`);
+    expect(await version()).toBe(versionBefore);
+    expect(pages).toEqual(['hello\n', 'hello\n']);
+  });
+
+  test('every port listens only on the loopback interface', async () => {
+    const status = JSON.parse(await cluster.coxswain(['status', '--output=json'])) as { ports: PublishedPort[] };
+    expect(status.ports.map(({ type }) => type)).toEqual(expect.arrayContaining(['ClusterIP', 'Mapping', 'NodePort']));
+    for (const { hostPort, protocol } of status.ports) {
+      const sockets = await mustRun('ss', ['-Hln', `--${protocol.toLowerCase()}`, `sport = :${hostPort}`]);
+      expect(sockets.match(/\S+(?=:\d)/g)).toEqual(['127.0.0.1']);
+    }
+  });
+
   test('pods on both nodes share a volume, which a rollback restores and a fork copies', async () => {
     const address = await url('headless');
     await inEachPod('echo x >> /www/files/list');
@@ -163,11 +183,21 @@ describe.each([
     await fork.coxswain(['delete', 'copy', '--force']);
   });
 
-  test('a URL survives new pods, and a deleted claim leaves no directory', async () => {
-    const address = await url('headless');
+  test('URLs survive new pods and a restart', async () => {
+    const addresses = [await url('headless'), await url('ingress/secure')];
     await cluster.kubectl('rollout', 'restart', 'deployment/web');
     await rolledOut();
-    expect(await curl(address)).toBe('hello\n');
+    expect(await curl(await url('headless'))).toBe('hello\n');
+    expect(await url('headless')).toBe(addresses[0]);
+
+    await cluster.coxswain(['stop']);
+    await cluster.coxswain(['start']);
+    for (const address of addresses) {
+      expect(await curl(`${address}/files/list`)).toBe('x\nx\n');
+    }
+  });
+
+  test('a deleted claim leaves no directory', async () => {
     await cluster.kubectl('delete', 'deployment/web', 'pvc/files');
     await cluster.kubectl('wait', 'pv', '--all', '--for=delete', '--timeout=2m');
     expect(await cluster.coxswain(['shell', 'w1-k8s', 'ls', '-A', '/run/coxswain-volumes'])).toBe('');

@@ -36,6 +36,7 @@ describeWith(rootUser)('a cluster from a kind file', () => {
     const extraMounts = [
       { hostPath: shared, containerPath: '/follows', propagation: 'HostToContainer' },
       { hostPath: shared, containerPath: '/private' },
+      { hostPath: shared, containerPath: '/var/lib/etcd' },
     ];
     const file = path.join(cluster.home, 'kind.yaml');
     writeFileSync(

@@ -6,6 +6,7 @@ import type { Writable } from 'node:stream';
 import { checkResult, runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { cli, repository } from './checkout.ts';
 import type { OrdinaryUser } from './ordinary-user.ts';
+import { testDriver } from './test-driver.ts';
 
 export interface TestClusterOptions {
   /** Default: `dev`. */
@@ -57,14 +58,16 @@ export class TestCluster {
     // A simulated user has the checkout and Node.js at other paths.
     const isSimulated = user !== undefined && user.checkout !== repository;
     const start = path.join(otherCheckout ?? user?.checkout ?? repository, path.relative(repository, cli));
-    const program = [isSimulated ? 'node' : process.execPath, start];
+    const platformFlags =
+      testDriver() === 'docker' ? ['--require', path.join(import.meta.dirname, 'as-macos.cjs')] : [];
+    const program = [isSimulated ? 'node' : process.execPath, ...platformFlags, start];
     const command = ['env', ...assignments, ...wrapper, ...program, ...args] as const;
     return user?.command(command) ?? command;
   }
 
   async create(...flags: readonly string[]): Promise<void> {
     await this.#options.user?.takeBuild();
-    await this.coxswain(['create', this.name, '--driver=namespaces', ...flags]);
+    await this.coxswain(['create', this.name, `--driver=${testDriver()}`, ...flags]);
   }
 
   /** Returns the command's output. Rejects if it fails. */

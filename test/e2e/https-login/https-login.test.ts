@@ -9,6 +9,7 @@ import { findChromium, openBrowser } from '../../integration/dashboard/browser.t
 import { bundleProgram } from '../../support/bundle-program.ts';
 import { OrdinaryUser } from '../../support/ordinary-user.ts';
 import { TestCluster } from '../../support/test-cluster.ts';
+import { testDriver } from '../../support/test-driver.ts';
 
 jest.setTimeout(900_000);
 
@@ -66,9 +67,9 @@ async function homeThatTrusts(ca: string) {
 const browsers = [installed('certutil'), hostFeature('Chromium', findChromium() !== undefined)];
 
 describeWith(...browsers).each([
-  { title: 'a quick cluster without root', flags: ['--quick'], isRootless: true },
+  { title: 'a quick cluster', flags: ['--quick'], isRootless: testDriver() === 'namespaces' },
   { title: 'a kubeadm cluster', flags: ['--workers=1', '--disable=metrics-server'], isRootless: false },
-])('$title', ({ flags, isRootless }) => {
+])('$title, rootless: $isRootless', ({ flags, isRootless }) => {
   let cluster: TestCluster;
   let ca: string;
   let issuer: string;

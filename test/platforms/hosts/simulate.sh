@@ -65,8 +65,7 @@ for trait in $traits; do
     overlay-state) mkdir "$home"/{upper,work}; chmod 777 "$home/upper"
       mount -t overlay -o "lowerdir=$home/state,upperdir=$home/upper,workdir=$home/work" state "$home/state" ;;
     macos) engine=$DOCKER_HOST; mount -t tmpfs state "$home/state"
-      echo "Object.defineProperty(process, 'platform', { value: 'darwin' });" > "$home/state/macos.cjs"
-      variables+=("NODE_OPTIONS=--require=$home/state/macos.cjs") ;;
+      variables+=("NODE_OPTIONS=--require=$home/package/test/support/as-macos.cjs") ;;
     no-*) filters+=(python3 "$here/deny-calls.py" "$trait") ;;
     *) echo "simulate.sh: unknown trait $trait" >&2; exit 2 ;;
   esac

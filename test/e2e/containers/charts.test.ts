@@ -1,0 +1,2 @@
+import './use-docker-driver.ts';
+import '../charts.test.ts';

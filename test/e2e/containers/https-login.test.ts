@@ -1,0 +1,2 @@
+import './use-docker-driver.ts';
+import '../https-login/https-login.test.ts';

@@ -1,0 +1,2 @@
+import './use-docker-driver.ts';
+import '../kind-files.test.ts';
