@@ -8,7 +8,7 @@ export interface RecyclerTemplate {
 
 /** The periods and limits that controllers read from their context. Flags of kube-controller-manager override them. */
 export interface Tuning {
-  /** Whether the first back-offs of a Job take one second. */
+  /** Whether the first back-offs of a Job, and the wait before a namespace is emptied, take one second. */
   readonly fastTimers: boolean;
   readonly autoscalerPeriodMs: number;
   /** The fraction by which a metric may deviate from its target, unless the autoscaler sets its own. */

@@ -16,7 +16,7 @@ const autoscaler = 'horizontal-pod-autoscaler';
 const fieldFlags: readonly (readonly [name: string, type: Type, field: Field, description: string, range?: Range])[] = [
   ['node-cidr-mask-size-ipv4', 'int', 'maskIpv4', "Prefix length of a node's IPv4 block."],
   ['node-cidr-mask-size-ipv6', 'int', 'maskIpv6', "Prefix length of a node's IPv6 block."],
-  ['fast-timers', 'bool', 'fastTimers', 'Coxswain only: shorten the first back-offs of Jobs to one second.'],
+  ['fast-timers', 'bool', 'fastTimers', 'Coxswain only: shorten the waits of Jobs and deleted namespaces.'],
   ['cluster-signing-duration', 'duration', 'signingDurationMs', 'Maximum validity of signed certificates.'],
   [
     'max-endpoints-per-slice',

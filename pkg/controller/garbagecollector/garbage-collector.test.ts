@@ -1,10 +1,14 @@
 import type { ApiObject } from '../../client/resource.ts';
 import { configMaps, events, namespaces, pods, secrets } from '../../client/resources.ts';
 import type { ConfigMap, Namespace, Pod, Secret } from '../../generated/types/core-v1.ts';
+import type { ControllerFactory } from '../contracts.ts';
 import { namespaceController } from '../namespace/namespace-controller.ts';
 import { withRig, type ControllerRig } from '../testing/rig.ts';
 import { garbageCollector } from './garbage-collector.ts';
 import { decide, OwnerGraph } from './graph.ts';
+
+const fastNamespaceController: ControllerFactory = (context) =>
+  namespaceController({ ...context, tuning: { ...context.tuning, fastTimers: true } });
 
 function map(name: string, owners: readonly ConfigMap[] = [], extra: object = {}): ConfigMap {
   const ownerReferences = owners.map((owner) => ({
@@ -142,7 +146,7 @@ describe('garbage collector', () => {
   });
 
   test('a deleted namespace is emptied, reports remaining content in conditions, and is removed', async () => {
-    await withRig([namespaceController], async (rig) => {
+    await withRig([fastNamespaceController], async (rig) => {
       addNamespace(rig);
       rig.server.seed(configMaps, map('plain'));
       rig.server.seed(configMaps, map('held', [], { finalizers: ['a.com/f'] }));
@@ -177,7 +181,7 @@ describe('garbage collector', () => {
   });
 
   test('a deleted namespace is removed as soon as its last pod has terminated, regardless of its grace period', async () => {
-    await withRig([namespaceController], async (rig) => {
+    await withRig([fastNamespaceController], async (rig) => {
       addNamespace(rig);
       rig.server.seed(pods, {
         apiVersion: 'v1',

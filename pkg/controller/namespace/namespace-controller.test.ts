@@ -1,4 +1,4 @@
-import { configMaps, namespaces } from '../../client/resources.ts';
+import { configMaps, namespaces, pods } from '../../client/resources.ts';
 import { change, inOrder, remove, type Step } from '../../client/testing/idempotence/steps.ts';
 import { runScript } from '../testing/virtual-cluster.ts';
 
@@ -11,22 +11,16 @@ test('a namespace that was stuck for long goes within seconds of its last finali
   expect(released.server.get(namespaces, 'default')).toBeUndefined();
 });
 
-async function existsAfter(seconds: number, manager: string, labels = {}): Promise<boolean> {
-  const metadata = { labels, managedFields: [{ manager }] };
-  const steps = { 0: inOrder(change(namespaces, 'default', { metadata }), remove(namespaces, 'default')) };
-  const { server } = await runScript('namespace-controller', { steps, seconds });
-  return server.get(namespaces, 'default') !== undefined;
-}
-
 test.each([
-  ['kubectl', {}],
-  ['kubectl-client-side-apply', {}],
-  ['kubectl-create', { app: 'web' }],
-])('a namespace from a manifest of %s gives "kubectl delete -f" five seconds', async (manager, labels) => {
-  expect(await existsAfter(3, manager, labels)).toBe(true);
-  expect(await existsAfter(7, manager, labels)).toBe(false);
-});
-
-test.each(['kubectl-create', 'operator'])('another namespace of %s goes at once', async (manager) => {
-  expect(await existsAfter(3, manager)).toBe(false);
+  [5, false],
+  [1, true],
+])('the content of a deleted namespace stays for %d s if fastTimers is %s', async (delaySeconds, fastTimers) => {
+  const steps = { 10: remove(namespaces, 'default') };
+  const runFor = (seconds: number): ReturnType<typeof runScript> =>
+    runScript('namespace-controller', { steps, seconds, fastTimers });
+  const before = await runFor(9 + delaySeconds);
+  expect(before.server.get(pods, 'default/web')?.metadata).not.toHaveProperty('deletionTimestamp');
+  expect(before.server.get(configMaps, 'default/one')).toBeDefined();
+  const after = await runFor(12 + delaySeconds);
+  expect(after.server.get(namespaces, 'default')).toBeUndefined();
 });

@@ -7,11 +7,15 @@ import type { Namespace } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
 import { deletionConditions } from './deletion-conditions.ts';
-import { remainingDelayMs } from './manifest-delay.ts';
 import { type ContentProgress, deleteContent, isStillBlocked } from './namespace-content.ts';
 import { sameTyped } from '../../base/same-json.ts';
 
 const finalizer = 'kubernetes';
+/**
+ * Upstream waits this long before it empties a namespace. Objects whose creation was already admitted get stored
+ * meanwhile, and `kubectl delete -f` still finds those that its manifest lists after the namespace.
+ */
+const firstDelayMs = { usual: 5000, fastTimers: 1000 } as const;
 /** The checks of content that waits for finalizers. Upstream's interval is eight seconds. */
 const recheckBackoff: BackoffOptions = { baseMs: 1000, factor: 2, maxMs: 8000, jitter: 0 };
 
@@ -27,6 +31,8 @@ class NamespaceController {
   readonly #context: ControllerContext;
   readonly #namespaces: Informer<Namespace>;
   readonly #waits = new Map<string, Wait>();
+  /** When each terminating namespace may be emptied, by its UID. */
+  readonly #dueMs = new Map<string | undefined, number>();
   readonly loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -39,7 +45,10 @@ class NamespaceController {
       reconcile: (name, signal) => this.#reconcile(name, signal),
     });
     this.#namespaces.onChange(({ kind, object, previous }) => {
-      if (object.metadata.deletionTimestamp === undefined) return;
+      const { uid, deletionTimestamp } = object.metadata;
+      // A rollback can bring a namespace back to life.
+      if (kind === 'deleted' || deletionTimestamp === undefined) this.#dueMs.delete(uid);
+      if (deletionTimestamp === undefined) return;
       if (kind === 'updated' && sameTyped(withoutStatus(object), withoutStatus(previous))) return;
       this.#waits.delete(object.metadata.name);
       this.loop.queue.add(object.metadata.name);
@@ -58,6 +67,8 @@ class NamespaceController {
     this.#waits.delete(name);
     const cached = this.#namespaces.get(name);
     if (cached?.metadata.deletionTimestamp === undefined) return undefined;
+    const delayMs = this.#remainingDelayMs(cached);
+    if (delayMs > 0) return { requeueAfterMs: delayMs };
     if (wait !== undefined && (await this.#keepsWaiting(name, wait, signal))) return this.#recheckLater(name, wait);
 
     const { client, clock } = this.#context;
@@ -65,8 +76,6 @@ class NamespaceController {
     if (namespace?.metadata.uid !== cached.metadata.uid || !namespace.spec?.finalizers?.includes(finalizer)) {
       return undefined;
     }
-    const delayMs = remainingDelayMs(namespace, clock.nowMs());
-    if (delayMs > 0) return { requeueAfterMs: delayMs };
     const progress = await deleteContent(client, name, signal);
     const conditions = deletionConditions(namespace.status?.conditions ?? [], progress, clock.nowMs());
     const updated = await writeConditions(this.#context, namespace, conditions, signal);
@@ -81,6 +90,12 @@ class NamespaceController {
       .update(namespaces, { ...updated, spec: { ...updated.spec, finalizers } }, { subresource: 'finalize', signal })
       .catch(ignoreCodes('notFound'));
     return undefined;
+  }
+
+  #remainingDelayMs({ metadata }: Namespace): number {
+    const { clock, tuning } = this.#context;
+    const delayMs = tuning.fastTimers ? firstDelayMs.fastTimers : firstDelayMs.usual;
+    return this.#dueMs.getOrInsert(metadata.uid, clock.monotonicMs() + delayMs) - clock.monotonicMs();
   }
 
   /** A whole attempt lists every resource, so it is repeated only after a change, or once in each period. */

@@ -16,6 +16,7 @@ interface Script {
   /** Replaces the other actors of the trial. */
   readonly others?: Step;
   readonly features?: Features;
+  readonly fastTimers?: boolean;
 }
 
 /** Runs a controller in virtual time, starting with the objects of its usual trial. */
@@ -31,7 +32,7 @@ export async function runScript(name: string, script: Script): Promise<MemoryClu
   }
   const component = managerOf(
     [name],
-    options.then((usual) => ({ ...usual, features })),
+    options.then((usual) => ({ ...usual, features, fastTimers: script.fastTimers ?? false })),
   );
   await cluster.run({ component, seconds, others }, new FaultyRun('no files'));
   return cluster;
