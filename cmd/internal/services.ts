@@ -22,7 +22,7 @@ import { socketForwarder } from '../../pkg/cluster/network/forwarding/forward.ts
 import { logRotation } from '../../pkg/cluster/host/own-log.ts';
 import { layoutRegistry } from '../../pkg/cluster/images/registry/layout-registry.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/registry/local-registry.ts';
-import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/network/forwarding/forward-listen.ts';
+import { openHostPorts } from '../../pkg/cluster/network/forwarding/port-opener.ts';
 import { ServiceForwarder } from '../../pkg/cluster/network/forwarding/forward-services.ts';
 import { uplinkForwarder } from '../../pkg/cluster/network/uplink/forward-uplink.ts';
 import {
@@ -36,6 +36,9 @@ import { KubeconfigBackend } from '../../pkg/tools/dashboard/server/kubeconfig-b
 import { DashboardServer } from '../../pkg/tools/dashboard/server/dashboard-server.ts';
 import type { DashboardState, RegistryConfig } from '../../pkg/cluster/model/state/formats.ts';
 import { sandboxFiles, sandboxLog } from '../../pkg/cluster/model/state/layout.ts';
+
+/** The sockets on the host's network that the forwarder inherits. The channel to the port opener has descriptor 3. */
+const inheritedFds = { api: 4, dashboard: 5, registry: 6 } as const;
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {
@@ -61,7 +64,7 @@ function dashboardServers(options: Options, fd: number): readonly Runnable[] {
 /** Returns the registries that the forwarder serves. An offline cluster needs no other process for its images. */
 function forwardedRegistries(root: string, config: RegistryConfig): readonly Runnable[] {
   const { network, layout, gateway } = config;
-  const pushes = { fd: hostNetworkFd + 2 };
+  const pushes = { fd: inheritedFds.registry };
   return [
     pullsFromOutside(network)
       ? uplinkForwarder(gateway)
@@ -90,7 +93,7 @@ function forwarderServices(
   const directories = linkDirectories(root);
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
   return [
-    socketForwarder(3, apiServer),
+    socketForwarder(inheritedFds.api, apiServer),
     apiSocketServer(sandboxFiles.apiSocket.pathIn(root), apiServer),
     // An offline cluster reaches other clusters through the forwarder.
     ...(config.network.offline ? [nodeResolver(socketsInSandbox(), { ...directories, isOffline: true, logger })] : []),
@@ -98,7 +101,7 @@ function forwarderServices(
       { kubeconfig, stateFile, ...directories, nodes: options.list('machines'), open: openHostPorts, isInContainer },
       deps,
     ),
-    ...dashboardServers(options, hostNetworkFd + 1),
+    ...dashboardServers(options, inheritedFds.dashboard),
     ...forwardedRegistries(root, config),
     sandboxBuildCollector(root, kubeconfig, deps),
     sandboxLayerCollector(root, deps),

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { closeSync, openSync } from 'node:fs';
 import { request } from 'node:http';
 import type { Server } from 'node:net';
 import path from 'node:path';
@@ -232,7 +231,7 @@ export class SandboxNetwork {
     const report = (cause: string): Promise<void> =>
       sandboxFiles.networkNotice.write(
         this.#paths.root,
-        `nodes pull images, but pods have no outbound access: ${cause}`,
+        `nodes pull images, but pods and RUN steps have no outbound access: ${cause}`,
       );
     const problem = tunProblem();
     if (problem !== undefined) return report(`${problem}; ${tunFix}`);
@@ -267,7 +266,6 @@ export class SandboxNetwork {
   #startForwarder({ api, dashboard, registry }: Listeners): void {
     const { specs, sharedAddress, adminFile } = this.#options.cluster();
     const control = specs.find(isControlPlane);
-    const hostNetwork = openSync('/proc/self/ns/net', 'r');
     spawnInSandbox(
       this.#paths,
       'forward',
@@ -278,9 +276,8 @@ export class SandboxNetwork {
         ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
         ...(this.#options.listenAddress === undefined ? [] : ['--in-container']),
       ],
-      [fileDescriptor(api), hostNetwork, fileDescriptor(dashboard), ...(registry ? [fileDescriptor(registry)] : [])],
+      [fileDescriptor(api), fileDescriptor(dashboard), ...(registry ? [fileDescriptor(registry)] : [])],
     );
-    closeSync(hostNetwork);
   }
 
   /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
