@@ -50,6 +50,11 @@ replaceExports('tools/recording/record-on-failure', {
   recordCluster: async (_: unknown, file: string) =>
     apiError === undefined ? host.record(`recordCluster ${file}`) : Promise.reject(apiError),
 });
+const readySlice = {
+  addressType: 'IPv4',
+  ports: [{ port: 8080 }, { name: 'tls', port: 8443 }],
+  endpoints: [{ addresses: ['10.244.0.2'] }],
+};
 jest.doMock('../../pkg/client/connect-client.ts', () => ({
   connectClient: () => ({
     patch: async (_resource: unknown, _key: unknown, patch: unknown) => host.record(`patch ${JSON.stringify(patch)}`),
@@ -60,7 +65,9 @@ jest.doMock('../../pkg/client/connect-client.ts', () => ({
       const { errorFromResponse } = await import('../../pkg/client/client-error.ts');
       throw errorFromResponse(404, `services "${name}" not found`, undefined);
     },
-    list: async () => ({ items: [] }),
+    list: async ({ plural }: { readonly plural: string }) => ({
+      items: plural === 'endpointslices' ? [readySlice] : [],
+    }),
     raw: async () => (apiError === undefined ? table : Promise.reject(apiError)),
     close: () => undefined,
   }),

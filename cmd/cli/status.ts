@@ -35,5 +35,5 @@ export async function status(line: CommandLine, session: Session): Promise<void>
 
 export async function url(line: CommandLine, session: Session): Promise<void> {
   const { cluster } = selectCluster(line, session);
-  session.write(`${await publishedUrl(cluster, line.args[0] ?? '')}\n`);
+  session.write(`${await publishedUrl(cluster, line.args[0] ?? '', session.warn)}\n`);
 }

@@ -148,6 +148,11 @@ link_programs() {
   ln -s -t /usr/local/bin /run/programs/crictl /usr/bin/{containerd,ctr} || true
 } 2> /dev/null
 
+# The port forwarder reaches an endpoint whose node is unknown through any node, which must then see the replies too.
+forwarder_rules='*nat
+-A POSTROUTING -s GATEWAY -o eth0 -j MASQUERADE
+COMMIT'
+
 configure_network() {
   # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
   local idle name
@@ -166,7 +171,10 @@ END
     echo 0 > /proc/sys/net/ipv4/conf/$name/arp_ignore
   done
   # Pods must not reach the cluster's registry, which pulls with the user's credentials.
-  route_pods "${service_ranges[0]}" "-A FORWARD -d ${gateways[0]}/32 -p tcp --dport 5000 -j DROP"
+  route_pods "${service_ranges[0]}" "*mangle
+-A FORWARD -d ${gateways[0]}/32 -p tcp --dport 5000 -j DROP
+COMMIT
+${forwarder_rules/GATEWAY/"${gateways[0]}"}"
 }
 
 configure_ipv6() {
@@ -175,6 +183,8 @@ configure_ipv6() {
 addr add ${addresses[1]} dev eth0
 route add ::/0 via ${gateways[1]}
 END
+  # Without NAT for IPv6, no Service of that family works, and kube-proxy reports that.
+  ip6tables-restore --noflush -w <<< "${forwarder_rules/GATEWAY/"${gateways[1]}"}" || true
 }
 
 mount_disk

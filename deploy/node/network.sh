@@ -11,13 +11,11 @@ add_guard_rules() {
 -A OUTPUT -o eth0 -j COXSWAIN-GUARD
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT
-*mangle
 ${2:-}
-COMMIT
 END
 }
 
-# route_pods SERVICE-RANGE [MANGLE-RULE]: prepares the node to route IPv4 for pods. The first rules select the back end
+# route_pods SERVICE-RANGE [MORE-TABLES]: prepares the node to route IPv4 for pods. The first rules select the back end
 # of iptables: nft if the kernel accepts them, and otherwise legacy until the next boot. Pods such as kube-proxy use the
 # back end that has rules.
 route_pods() {

@@ -1,5 +1,6 @@
 /** Tells a client on the host where it reaches a Service. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Advice } from '../../base/advice.ts';
 import { keyOf } from '../../client/resource.ts';
 import { isNodeName } from '../model/config/port-mappings.ts';
 import { stateFiles } from '../model/state/layout.ts';
@@ -11,7 +12,8 @@ import { requireFeature } from '../model/contracts/driver-features.ts';
 import type { ForwardedPort, PublishedPort, RequestedPort } from '../model/contracts/node.ts';
 import { connectAdmin } from '../readiness/admin-client.ts';
 import type { LocalCluster } from '../cluster.ts';
-import { type FindAddress, portUrl, type PublishedAddress } from './service-url.ts';
+import { type CheckPort, type FindAddress, portUrl, type PublishedAddress } from './service-url.ts';
+import { endpointWarning, requireAdmittedHost } from './silent-service.ts';
 
 /** Not "localhost", which can lead to another program that listens on ::1. */
 function hostOf({ address = '127.0.0.1' }: ForwardedPort): string {
@@ -66,6 +68,21 @@ export function findPublishedPort(
   return ofType('Mapping') ?? ofType(service.spec.type) ?? candidates.find(mapsNodePort) ?? ofType('ClusterIP');
 }
 
+/** The address of such a load balancer may drop the traffic of the port forwarder. */
+function restrictsSources({ loadBalancerSourceRanges: ranges = [] }: Service['spec']): boolean {
+  return ranges.length > 0 && !ranges.some((range) => range.trim() === '0.0.0.0/0');
+}
+
+/** Whether a port would not lead to the Service. Its node port is that of a former Service until the forwarder follows. */
+function isDeadEnd(
+  { kind, wanted, mappedService }: ForwardedPort,
+  { spec }: Service,
+  { nodePort }: ServicePort,
+): boolean {
+  if (kind === 'NodePort') return wanted !== 0 && wanted !== nodePort;
+  return restrictsSources(spec) && (kind === 'LoadBalancer' || mappedService !== undefined);
+}
+
 /** A load balancer that is pending is published only through its node port, and never in a kind cluster. */
 export function isPublishedUnasked(
   { spec, status }: Service,
@@ -73,6 +90,7 @@ export function isPublishedUnasked(
   isKindCluster: boolean,
 ): boolean {
   if (spec.type !== 'LoadBalancer') return spec.type === 'NodePort';
+  if (restrictsSources(spec)) return false;
   const ingress = status?.loadBalancer?.ingress ?? [];
   if (nodePort === undefined) return ingress.some(({ ip }) => ip !== undefined);
   return !isKindCluster || ingress.length > 0;
@@ -82,7 +100,8 @@ export function isPublishedUnasked(
 export function portPublisher(cluster: LocalCluster, backend: Pick<ClusterBackend, 'publishedPorts'>): FindAddress {
   const { stateDirectory, spec } = cluster;
   return async (service, port, origin) => {
-    const address = findPublishedPort(publishedPorts(backend.publishedPorts()), service, port, origin);
+    const usablePorts = backend.publishedPorts().filter((forwarded) => !isDeadEnd(forwarded, service, port));
+    const address = findPublishedPort(publishedPorts(usablePorts), service, port, origin);
     if (address !== undefined) return address;
     if (origin === undefined && isPublishedUnasked(service, port, spec.kindName !== undefined)) return undefined;
     const request: RequestedPort = {
@@ -100,10 +119,26 @@ export function portPublisher(cluster: LocalCluster, backend: Pick<ClusterBacken
 }
 
 /** Waits until a Service or a route of a running cluster is published, and returns its URL. */
-export async function publishedUrl(cluster: LocalCluster, reference: string): Promise<string> {
+export async function publishedUrl(
+  cluster: LocalCluster,
+  reference: string,
+  warn?: (text: Advice) => void,
+): Promise<string> {
   const backend = await cluster.open();
   requireFeature(cluster.spec, 'url');
   if ((await backend.status()).state !== 'running') throw notRunningError();
   using client = connectAdmin(cluster.stateDirectory);
-  return await resolveUrl(client, reference, portPublisher(cluster, backend));
+  const { kindName, disable } = cluster.spec;
+  const checkEndpoints: CheckPort = async (service, port) => {
+    const warning = warn && (await endpointWarning(client, service, port));
+    if (warning !== undefined) warn?.(warning);
+  };
+  const checkPolicies: CheckPort = async (service, port) => {
+    // Another CNI plugin may ignore policies, and the traffic of other ports comes from a node.
+    if (disable?.includes('node-network') === true || isPublishedUnasked(service, port, kindName !== undefined)) return;
+    await requireAdmittedHost(client, service, port);
+  };
+  const check: CheckPort = (service, port) =>
+    Promise.all([checkEndpoints(service, port), checkPolicies(service, port)]);
+  return await resolveUrl(client, reference, portPublisher(cluster, backend), check);
 }

@@ -5,11 +5,12 @@ import { isReadyEndpoint } from '../../api/service-backends.ts';
 import { advice, coxswain } from '../../base/advice.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
-import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
+import { ingressClasses, services } from '../../client/resources.ts';
 import { ClusterError } from '../model/contracts/cluster-error.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import { poll } from '../host/poll.ts';
-import { type FindAddress, portUrl, serviceUrl, waitForAddress } from './service-url.ts';
+import { type CheckPort, type FindAddress, portUrl, serviceUrl, waitForAddress } from './service-url.ts';
+import { listSlices } from './silent-service.ts';
 import {
   controllerService,
   listWebRoutes,
@@ -55,9 +56,9 @@ async function readControllers(client: Client): Promise<(route: WebRoute) => Ser
   return (route) => controllerService(route, allServices.items, classes.items);
 }
 
-async function hasReadyPod(client: Client, { metadata: { namespace, name } }: Service): Promise<boolean> {
-  const slices = await client.list(endpointSlices, { namespace, labelSelector: `kubernetes.io/service-name=${name}` });
-  return slices.items.some(({ endpoints }) => endpoints?.some(({ conditions }) => isReadyEndpoint(conditions)));
+async function hasReadyPod(client: Client, service: Service): Promise<boolean> {
+  const slices = await listSlices(client, service);
+  return slices.some(({ endpoints }) => endpoints?.some(({ conditions }) => isReadyEndpoint(conditions)));
 }
 
 /** Returns undefined until a controller serves the route. */
@@ -100,9 +101,14 @@ async function routeUrl(client: Client, reference: RouteReference, findAddress: 
 }
 
 /** Resolves the argument of `coxswain url`. It waits for the port and for a route's controller, but not for its pods. */
-export async function resolveUrl(client: Client, reference: string, findAddress: FindAddress): Promise<string> {
+export async function resolveUrl(
+  client: Client,
+  reference: string,
+  findAddress: FindAddress,
+  check?: CheckPort,
+): Promise<string> {
   const route = await parseRouteReference(client, reference);
-  return route === undefined ? serviceUrl(client, reference, findAddress) : routeUrl(client, route, findAddress);
+  return route === undefined ? serviceUrl(client, reference, findAddress, check) : routeUrl(client, route, findAddress);
 }
 
 /** Browsers and curl resolve the names below "localhost" themselves, so the controller's own port serves them. */

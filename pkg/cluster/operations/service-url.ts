@@ -21,8 +21,12 @@ export type FindAddress = (
   origin?: string,
 ) => PublishedAddress | undefined | Promise<PublishedAddress | undefined>;
 
+/** Runs while the port is being published, and throws if its URL cannot work. */
+export type CheckPort = (service: Service, port: ServicePort) => Promise<unknown>;
+
 const publishMsMax = 30_000;
-const pollMs = 5;
+/** A port usually takes milliseconds. On a busy host, frequent checks would take the CPU from the port forwarder. */
+const pollMs = (elapsedMs: number): number => Math.min(1 + elapsedMs / 5, 250);
 const referenceForms = '[NAMESPACE/]SERVICE[:PORT], ingress/[NAMESPACE/]NAME or httproute/[NAMESPACE/]NAME';
 const referencePattern = /^(?:([a-z\d-]+)\/)?([a-z\d-]+)(?::([a-z\d-]+))?$/;
 const serviceHostPattern = /^([a-z\d-]+)\.([a-z\d-]+)\.svc(?:\.|$)/;
@@ -91,7 +95,7 @@ export async function waitForAddress(
   throw new ClusterError(
     'command-failed',
     `port ${port.port} of the Service ${keyOf(service)} was not published within ${publishMsMax / 1000} s`,
-    'check that the Service has an address and pods',
+    'check that the Service has an address and pods; if it has, stop and start the cluster',
   );
 }
 
@@ -100,11 +104,13 @@ export async function serviceUrl(
   client: Pick<ApiClient, 'get'>,
   reference: string,
   findAddress: FindAddress,
+  check?: CheckPort,
 ): Promise<string> {
   const [, namespace = 'default', name, wantedPort] = referencePattern.exec(reference) ?? [];
   if (name === undefined || typeof reference !== 'string') {
     throw new OptionError(`specify ${referenceForms}, not ${JSON.stringify(reference)}`);
   }
   const { service, port } = await resolvePort(client, await readService(client, namespace, name), wantedPort);
-  return portUrl(port, await waitForAddress(service, port, findAddress));
+  const [, address] = await Promise.all([check?.(service, port), waitForAddress(service, port, findAddress)]);
+  return portUrl(port, address);
 }

@@ -1,6 +1,7 @@
-import { EventEmitter } from 'node:events';
+import { createSocket } from 'node:dgram';
+import { EventEmitter, once } from 'node:events';
 import { stub } from '../../../base/testing/stub.ts';
-import { forwardFlows } from './forward-datagrams.ts';
+import { Flow, forwardFlows } from './forward-datagrams.ts';
 
 afterEach(() => void jest.useRealTimers());
 
@@ -40,4 +41,22 @@ test('a port has at most 1,000 flows, and ends them when it closes', () => {
   front.emit('close');
   expect(openFlows.size).toBe(0);
   expect(jest.getTimerCount()).toBe(0);
+});
+
+test('a flow leaves a target that has been replaced, although that refuses nothing', async () => {
+  await using oldPod = createSocket('udp4').bind(0, '127.0.0.1');
+  await using newPod = createSocket('udp4').bind(0, '127.0.0.1');
+  await Promise.all([once(oldPod, 'listening'), once(newPod, 'listening')]);
+  jest.useFakeTimers({ doNotFake: ['nextTick'] });
+  let pod = oldPod;
+  const flow = new Flow(
+    () => [{ host: '127.0.0.1', port: pod.address().port }],
+    () => undefined,
+  );
+  for (pod of [oldPod, newPod]) {
+    jest.advanceTimersByTime(1_000);
+    flow.send(Buffer.from('query'));
+    expect(String((await once(pod, 'message'))[0])).toBe('query');
+  }
+  flow.close();
 });

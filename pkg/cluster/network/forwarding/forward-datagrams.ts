@@ -4,6 +4,8 @@ import { routeTo } from './pod-routes.ts';
 
 /** A flow expires after this much idle time, like an established UDP entry in conntrack. */
 const idleMs = 120_000;
+/** A pod that is gone refuses nothing, so a flow checks this often that it still leads to one of the targets. */
+const checkIntervalMs = 1_000;
 /** Beyond this limit, the oldest flow is closed. */
 const flowsMax = 1_000;
 
@@ -13,6 +15,8 @@ export class Flow {
   readonly #reply: (data: Buffer) => void;
   /** The targets that have not refused the flow yet. */
   #targets: readonly Target[] = [];
+  #target: Target | undefined;
+  #checkedMs = performance.now();
   #socket: Socket | undefined;
   #isConnected = false;
   /** Resent to the next target if the current one refuses it. */
@@ -25,6 +29,7 @@ export class Flow {
   #open(): void {
     const [target, ...rest] = this.#targets;
     this.#targets = rest;
+    this.#target = target;
     if (target === undefined) return;
     const socket = createSocket(target.host.includes(':') ? 'udp6' : 'udp4');
     this.#socket = socket;
@@ -32,9 +37,7 @@ export class Flow {
     // The node is off, its port is closed, or there is no route.
     socket.on('error', () => {
       if (this.#socket !== socket) return;
-      this.#socket = undefined;
-      this.#isConnected = false;
-      socket.close();
+      this.close();
       this.#open();
     });
     // A callback passed to `connect` would also be called after a failure.
@@ -55,6 +58,7 @@ export class Flow {
    */
   send(data: Buffer): void {
     this.#last = data;
+    this.#closeIfTargetIsGone();
     if (this.#isConnected) this.#socket?.send(data);
     else if (this.#socket === undefined) {
       this.#targets = this.#getTargets();
@@ -62,9 +66,17 @@ export class Flow {
     }
   }
 
+  #closeIfTargetIsGone(): void {
+    if (performance.now() - this.#checkedMs < checkIntervalMs) return;
+    this.#checkedMs = performance.now();
+    const isCurrent = ({ host, port }: Target): boolean => host === this.#target?.host && port === this.#target.port;
+    if (!this.#getTargets().some(isCurrent)) this.close();
+  }
+
   close(): void {
     const socket = this.#socket;
     this.#socket = undefined;
+    this.#isConnected = false;
     socket?.close();
   }
 }

@@ -130,6 +130,18 @@ function hostPortOf({ plan, listener }: Open): number | undefined {
   return listener !== undefined && plan.relayPort !== undefined ? plan.candidates[0] : listener?.port;
 }
 
+/** Tells the ingress controller its ports on the host. */
+async function annotateHostPorts(
+  client: ApiClient,
+  service: Service,
+  text: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;
+  const patch = { metadata: { annotations: { [hostPortsAnnotation]: text } } };
+  await patchUnchanged(client, services, service, patch, signal);
+}
+
 /** Watches Services, and publishes the user's mappings, node ports, load balancers and requested ports on the host. */
 export class ServiceForwarder implements Runnable {
   readonly name = 'forward services';
@@ -187,7 +199,8 @@ export class ServiceForwarder implements Runnable {
     const { clock, logger } = this.#deps;
     const client = connectClient(config, this.#deps);
     const informer = new Informer(client, services, {}, this.#deps);
-    const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
+    // The second worker annotates, so that a slow API server delays no port.
+    const queue = new WorkQueue({ name: this.name, clock, logger, workers: 2 });
     const classes = new Informer(client, ingressClasses, {}, this.#deps);
     const indexes = {
       service: servedBy,
@@ -212,6 +225,7 @@ export class ServiceForwarder implements Runnable {
     const watched = { clock, fallbackMs: lookAgainMs, names };
     const stopWatching =
       stateDirectory === undefined ? undefined : watchPath(stateDirectory, watched, () => queue.add('ports'));
+    let annotations: readonly { readonly service: Service; readonly text: string }[] = [];
     const sync = async (): Promise<void> => {
       await Promise.all([informer, classes, slices].map((source) => source.waitForSync({ signal })));
       const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
@@ -222,10 +236,14 @@ export class ServiceForwarder implements Runnable {
       // The ingress controller must get the host's ports.
       if (this.#options.isInContainer === true) return;
       if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
-      const served = [...withEndpoints].flatMap((key) => informer.get(key) ?? []);
-      await tryEach(served.filter(isOfIngressController), (service) => this.#annotate(client, service, signal));
+      const controllers = [...withEndpoints].flatMap((key) => informer.get(key) ?? []).filter(isOfIngressController);
+      annotations = controllers.map((service) => ({ service, text: this.#hostPortsText(service) }));
+      queue.add('annotations');
     };
-    const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
+    const annotate = (): Promise<void> =>
+      tryEach(annotations, ({ service, text }) => annotateHostPorts(client, service, text, signal));
+    const reconcile = (key: string): Promise<void> => (key === 'ports' ? sync() : annotate());
+    const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(reconcile, stop) };
     try {
       await runServices([informer, classes, slices, follow], signal);
     } finally {
@@ -234,8 +252,7 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
-  /** Tells the ingress controller its ports on the host. */
-  async #annotate(client: ApiClient, service: Service, signal: AbortSignal): Promise<void> {
+  #hostPortsText(service: Service): string {
     const ports = new Map<number, number>();
     for (const open of this.#open.values()) {
       const { kind, servicePort, mappedService } = open.plan;
@@ -243,15 +260,7 @@ export class ServiceForwarder implements Runnable {
       const hostPort = hostPortOf(open);
       if (owner === keyOf(service) && hostPort !== undefined) ports.set(servicePort, hostPort);
     }
-    const text = formatHostPorts(ports);
-    if (text === (service.metadata.annotations?.[hostPortsAnnotation] ?? '')) return;
-    await patchUnchanged(
-      client,
-      services,
-      service,
-      { metadata: { annotations: { [hostPortsAnnotation]: text } } },
-      signal,
-    );
+    return formatHostPorts(ports);
   }
 
   /** Returns undefined until kubeadm has finished, because the API server rejects the administrator until then. */

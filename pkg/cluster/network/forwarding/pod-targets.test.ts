@@ -44,9 +44,22 @@ test('an endpoint on the node network gets no route', () => {
 });
 
 test('an endpoint that names no node is reached through the cluster IP', () => {
-  expect(targets([{ addresses: ['10.244.2.2'] }], { clusterIP: '10.96.0.7' })).toEqual([
+  expect(targets([{ addresses: ['10.244.2.2'] }], { clusterIPs: ['10.96.0.7'] })).toEqual([
     { host: '10.96.0.7', port: 80, via: '192.0.2.10' },
   ]);
+});
+
+test.each([undefined, 'rack-7'])(
+  'an endpoint of a headless Service on the node %s is reached through any node',
+  (nodeName) => {
+    expect(targets([{ addresses: ['10.244.2.2'], nodeName }], { clusterIPs: ['None'] })).toEqual([
+      { host: '10.244.2.2', port: 8080, via: '192.0.2.10' },
+    ]);
+  },
+);
+
+test('the second family counts if the first has no endpoints', () => {
+  expect(targets([], { ipFamilies: ['IPv4', 'IPv6'] })).toMatchObject([{ host: 'fd00::2' }]);
 });
 
 test.each([

@@ -1,6 +1,12 @@
-import { isIPv6 } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import { trafficEndpoints } from '../../../api/service-backends.ts';
-import { addressOfNode, ipv6AddressOf, networkOf, nodeOfKindHostname } from '../../model/contracts/topology.ts';
+import {
+  addressOfNode,
+  ipv6AddressOf,
+  ipv6NetworkOf,
+  networkOf,
+  nodeOfKindHostname,
+} from '../../model/contracts/topology.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { PlannedPort, Target } from './forward-plan.ts';
@@ -15,13 +21,15 @@ export function portEndpoints(
 ): readonly ServiceEndpoint[] {
   const selected = spec.ports?.find((port) => port.port === servicePort && (port.protocol ?? 'TCP') === protocol);
   if (selected === undefined) return [];
-  const family = spec.ipFamilies?.[0] ?? 'IPv4';
-  const endpoints = slices.flatMap(({ addressType, ports, endpoints: sliceEndpoints }) => {
-    const port = ports?.find(({ name = '' }) => name === (selected.name ?? ''))?.port;
-    if (addressType !== family || port === undefined) return [];
-    return (sliceEndpoints ?? []).map((endpoint) => ({ ...endpoint, port }));
-  });
-  return trafficEndpoints(endpoints);
+  const endpointsOfFamily = (family: string): readonly ServiceEndpoint[] =>
+    slices.flatMap(({ addressType, ports, endpoints }) => {
+      const port = ports?.find(({ name = '' }) => name === (selected.name ?? ''))?.port;
+      if (addressType !== family || port === undefined) return [];
+      return (endpoints ?? []).map((endpoint) => ({ ...endpoint, port }));
+    });
+  // A Service without a selector may have endpoints of its second family only.
+  const byFamily = (spec.ipFamilies ?? ['IPv4']).map((family) => trafficEndpoints(endpointsOfFamily(family)));
+  return byFamily.find((endpoints) => endpoints.length > 0) ?? [];
 }
 
 /** Starts the targets at a random one, unless the Service has session affinity. */
@@ -35,19 +43,25 @@ export function inBalancedOrder(
   return [...sorted.slice(first), ...sorted.slice(0, first)];
 }
 
-function nodeAddress(nodeName: string, anyNode: string): string {
-  return addressOfNode(nodeOfKindHostname(nodeName), anyNode);
+/** Returns undefined if the endpoint names no node, or one that is not a node of this cluster. */
+function nodeAddress({ nodeName = '' }: Endpoint, anyNode: string): string | undefined {
+  const node = nodeOfKindHostname(nodeName);
+  return /^[mw]\d*-k8s$/.test(node) ? addressOfNode(node, anyNode) : undefined;
+}
+
+function isOnNodeNetwork({ addresses: [host = ''] }: Endpoint, anyNode: string): boolean {
+  return networkOf(host) === networkOf(anyNode) || host.startsWith(ipv6NetworkOf(anyNode).replace('/64', ''));
 }
 
 function throughNode(host: string, port: number, node: string): Target {
-  const via = isIPv6(host) ? ipv6AddressOf(node) : node;
-  return via === host ? { host, port } : { host, port, via };
+  return { host, port, via: isIPv6(host) ? ipv6AddressOf(node) : node };
 }
 
-/** An endpoint without a node, or on the node network, gets no route. */
-function endpointTarget({ addresses: [host = ''], nodeName, port }: ServiceEndpoint, anyNode: string): Target {
-  if (nodeName === undefined || networkOf(host) === networkOf(anyNode)) return { host, port };
-  return throughNode(host, port, nodeAddress(nodeName, anyNode));
+/** If the endpoint's node is unknown, another one passes the traffic on. See deploy/node/init-node.sh. */
+function endpointTarget(endpoint: ServiceEndpoint, anyNode: string): Target {
+  const [host = ''] = endpoint.addresses;
+  if (isOnNodeNetwork(endpoint, anyNode)) return { host, port: endpoint.port };
+  return throughNode(host, endpoint.port, nodeAddress(endpoint, anyNode) ?? anyNode);
 }
 
 /**
@@ -61,11 +75,11 @@ export function podTargets(
   { anyNode, randomFraction }: { readonly anyNode: string; readonly randomFraction: number },
 ): readonly Target[] {
   const endpoints = portEndpoints(service, plan, slices);
-  const { clusterIP = 'None' } = service.spec;
-  // An endpoint of a Service without a selector may be a pod on any node, and only the nodes have a route to that.
-  const isUnplaced = ({ addresses: [host = ''], nodeName }: Endpoint): boolean =>
-    nodeName === undefined && networkOf(host) !== networkOf(anyNode);
-  if (clusterIP !== 'None' && endpoints.some(isUnplaced)) return [throughNode(clusterIP, plan.servicePort, anyNode)];
+  // An endpoint of a Service without a selector may be a pod on any node. kube-proxy reaches it with any CNI plugin.
+  const unplaced = endpoints.find((endpoint) => !nodeAddress(endpoint, anyNode) && !isOnNodeNetwork(endpoint, anyNode));
+  const isOfFamily = (address: string): boolean => isIP(address) === isIP(unplaced?.addresses[0] ?? '');
+  const clusterIp = unplaced && service.spec.clusterIPs?.find(isOfFamily);
+  if (clusterIp !== undefined) return [throughNode(clusterIp, plan.servicePort, anyNode)];
   const targets = endpoints.map((endpoint) => endpointTarget(endpoint, anyNode));
   return inBalancedOrder(service, targets, randomFraction);
 }
@@ -78,9 +92,7 @@ export function nodesWithPodsFirst(
   anyNode: string,
 ): readonly Target[] {
   if (service.spec.externalTrafficPolicy !== 'Local') return plan.targets;
-  const nodes = portEndpoints(service, plan, slices).flatMap(({ nodeName }) =>
-    nodeName === undefined ? [] : nodeAddress(nodeName, anyNode),
-  );
+  const nodes = portEndpoints(service, plan, slices).flatMap((endpoint) => nodeAddress(endpoint, anyNode) ?? []);
   const hasPod = ({ host }: Target): boolean => nodes.some((node) => node === host || ipv6AddressOf(node) === host);
   return plan.targets.toSorted((a, b) => Number(hasPod(b)) - Number(hasPod(a)));
 }
