@@ -38,11 +38,20 @@ adapt_to_one_id() {
   sed -i 's/,"gid=5"//' "$1"
 }
 
-previous='' filter=''
+previous='' filter='' is_step=false
 for arg in "$@"; do
-  [ "$previous" != --bundle ] || adapt_bundle "$arg"
+  if [ "$previous" = --bundle ]; then
+    adapt_bundle "$arg"
+    is_step=true
+  fi
   previous=$arg
 done
 set -- crun --root=/run/crun --cgroup-manager=disabled "$@"
 [ -z "$filter" ] || set -- setpriv --seccomp-filter "$filter" "$@"
-exec nsenter --net=/run/network "$@"
+set -- nsenter --net=/run/network "$@"
+$is_step && [ -e /etc/network-notice ] || exec "$@"
+# A failed step's own error would only say that a connection was refused.
+"$@" && exit
+code=$?
+cat /etc/network-notice >&2
+exit $code

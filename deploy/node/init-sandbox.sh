@@ -35,4 +35,17 @@ printf '%s\n' "${commands[@]}" | ip -batch -
 echo 1 > /proc/sys/net/ipv4/ip_forward
 
 echo > "$root/ready"
+
+# The kernel reports a prohibited route only once a second, so a program with many connections would wait for minutes.
+# Without outbound access, TCP therefore gets resets. uplink-firewall.ts repeats the rule when it replaces the table.
+refuse_connections() {
+  local rule=(-w -A FORWARD -o lo -p tcp -j REJECT --reject-with tcp-reset)
+  iptables-nft "${rule[@]}" || iptables-legacy "${rule[@]}" || return
+  ip -batch - <<< $'route add default dev lo table 101\nrule add iif lab0 ipproto tcp lookup 101 priority 101'
+}
+refuse_connections || true
+# The same applies to the packets that a rule rejects, and to IPv6.
+for limit in /proc/sys/net/ipv4/icmp_ratelimit /proc/sys/net/ipv6/icmp/ratelimit; do
+  [ ! -e $limit ] || echo 0 > $limit || true
+done
 exec sleep infinity

@@ -86,7 +86,7 @@ export class BuildOutput {
       .replace(/^(\S+: )?failed to resolve source metadata for /, 'cannot pull ');
     const [, fix = 'check the Dockerfile and the flags'] = fixes.find(([pattern]) => pattern.test(message)) ?? [];
     // The runtime reports this as the last output of the step.
-    const needsEmulator = /exec format error\n-{6}\n/i.test(this.#tail);
+    const needsEmulator = /exec format error\n(.* coxswain: .*\n)?-{6}\n/i.test(this.#tail);
     return new ClusterError('command-failed', message, needsEmulator ? emulatorFix : fix);
   }
 }

@@ -90,6 +90,12 @@ test('a connection to a Service waits until the node has a rule for it', async (
   expect((await one.exec(['node', '--eval', script])).stdout).toBe('connected\n');
 }, 60_000);
 
+test('without outbound access, each of many connections is refused', async () => {
+  const script = `const attempts = Array.from({ length: 30 }, () => events.once(net.connect(443, '203.0.113.5'), 'error'));
+    Promise.all(attempts).then((errors) => console.log(...new Set(errors.map(([{ code }]) => code))))`;
+  expect((await one.exec(['node', '--eval', script])).stdout).toBe('ECONNREFUSED\n');
+}, 60_000);
+
 test('a node uses iptables-nft, and falls back to iptables-legacy when that fails', async () => {
   const guard = 'iptables --version | grep -o "(.*)"; iptables -S COXSWAIN-GUARD | grep -c DROP';
   expect([await on(one, guard), await on(two, guard)]).toEqual(['(nf_tables)\n1', '(nf_tables)\n1']);

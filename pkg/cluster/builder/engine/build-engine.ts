@@ -18,7 +18,7 @@ import { Toolbox } from '../../host/toolbox.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { resolveTag } from '../../images/outbound/registry-digest.ts';
 import { LayerCache } from '../../images/registry/layer-cache.ts';
-import { cacheOf, sandboxOf } from '../../model/state/layout.ts';
+import { cacheOf, sandboxFiles, sandboxOf } from '../../model/state/layout.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
@@ -78,13 +78,18 @@ export interface EngineEvents {
 
 const resolveMsMax = 30_000;
 
-async function collectFiles(setup: EngineSetup, node: ClusterNode): Promise<BuilderFiles> {
+async function collectFiles(
+  setup: EngineSetup,
+  node: ClusterNode,
+  networkNotice: string | undefined,
+): Promise<BuilderFiles> {
   const { config, deployDirectory, env, substitutesRoot } = setup;
   return engineFiles({
     mirrors: config.network.mirrors,
     cas: await hostCaBundle(env, config.network.caFiles),
     resolvConf: await node.readFile('/etc/resolv.conf'),
     hosts: await node.readFile('/etc/hosts'),
+    networkNotice,
     specEdits: atimeSpecEdits(),
     stepScript: await readFile(path.join(deployDirectory, 'images/build-step.sh'), 'utf8'),
     substitutesRoot,
@@ -191,7 +196,11 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
     throw notRunningError();
   }
   const programs = await preparePrograms(setup, cache);
-  const files = await collectFiles(setup, node);
+  const networkNotice = sandboxFiles.networkNotice.read(root);
+  const files = await collectFiles(setup, node, networkNotice);
+  // A node that has restarted has another network namespace.
+  const hasSameNetwork = (): boolean =>
+    nodePids(root, node.name)?.[1] === pids[1] && sandboxFiles.networkNotice.read(root) === networkNotice;
   const isShared = canShareStores(env, cache.directory);
   const pool = new StorePool(isShared ? userStoresDirectory(env) : cache.pathOf(cacheParts.stores));
   const { store, unlock } = await pool.borrow(storeKind(programs, pids[0]), events.onStoreWanted);
@@ -206,8 +215,7 @@ export async function startBuildEngine(setup: EngineSetup, events: EngineEvents)
       untagged: new UntaggedResults(new SystemClock(), () => events.onGarbage(engine)),
       pruneAdvice: setup.pruneAdvice,
       format: setup.format,
-      // A node that has restarted has another network namespace.
-      isUsable: () => daemons.isUsable() && nodePids(root, node.name)?.[1] === pids[1],
+      isUsable: () => daemons.isUsable() && hasSameNetwork(),
       async stop() {
         await daemons.stop();
         await unlock();

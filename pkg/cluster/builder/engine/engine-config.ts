@@ -15,6 +15,8 @@ export interface EngineSettings {
   /** The node's files, for RUN steps. */
   readonly resolvConf: string;
   readonly hosts: string;
+  /** Says why steps have no outbound access, although the cluster is not offline. */
+  readonly networkNotice: string | undefined;
   /** The sed commands that adapt a container's config.json to the host. */
   readonly specEdits: readonly string[];
   /** The text of deploy/images/build-step.sh. */
@@ -77,6 +79,7 @@ export function engineFiles(settings: EngineSettings): BuilderFiles {
     '/etc/group': 'root:x:0:\n',
     '/etc/hosts': '127.0.0.1 localhost\n',
     '/etc/node-hosts': settings.hosts,
+    ...(settings.networkNotice !== undefined && { '/etc/network-notice': `coxswain: ${settings.networkNotice}\n` }),
     '/etc/resolv.conf': settings.resolvConf,
     '/etc/spec-edits.sed': settings.specEdits.join('\n'),
     ...(!settings.substitutesRoot && { '/etc/user-switches.bpf': userSwitchFilter(process.arch) }),

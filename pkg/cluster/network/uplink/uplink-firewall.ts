@@ -47,6 +47,8 @@ export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHos
     '-A POSTROUTING -o uplink0 -j MASQUERADE',
     'COMMIT',
     '*filter',
+    // deploy/node/init-sandbox.sh routes connections there while slirp4netns does not run.
+    '-A FORWARD -o lo -p tcp -j REJECT --reject-with tcp-reset',
     ...egressFilterRules({ device: 'uplink0', exceptions, rejectedRanges }),
     'COMMIT\n',
   ].join('\n');
