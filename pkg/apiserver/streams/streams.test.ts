@@ -281,6 +281,7 @@ describe('remote commands over WebSocket', () => {
   });
 
   test('port forwarding is unwrapped from its WebSocket, with a protocol name that is not a valid token', async () => {
+    const spdyFrame = encodeData(1, Buffer.from('ping'), false);
     const request = requestPlain({
       host: '127.0.0.1',
       port,
@@ -296,8 +297,8 @@ describe('remote commands over WebSocket', () => {
     const reply = await new Promise<{ readonly protocol: unknown; readonly frame: Buffer }>((resolve, reject) => {
       request.on('error', reject);
       request.on('upgrade', (response, socket) => {
-        // One masked binary message of four bytes, the mask all zero.
-        socket.write(Buffer.concat([Buffer.from([0x82, 0x84, 0, 0, 0, 0]), Buffer.from('ping')]));
+        // One masked binary message, the mask all zero.
+        socket.write(Buffer.concat([Buffer.from([0x82, 0x80 + spdyFrame.length, 0, 0, 0, 0]), spdyFrame]));
         socket.once('data', (frame: Buffer) => {
           socket.destroy();
           resolve({ protocol: response.headers['sec-websocket-protocol'], frame });
@@ -307,7 +308,7 @@ describe('remote commands over WebSocket', () => {
     });
     expect(reply).toEqual({
       protocol: 'SPDY/3.1+portforward.k8s.io',
-      frame: Buffer.concat([Buffer.from([0x82, 4]), Buffer.from('ping')]),
+      frame: Buffer.concat([Buffer.from([0x82, spdyFrame.length]), spdyFrame]),
     });
     expect(kubelet.seen.at(-1)).toBe('POST /portForward/ns/p?port=80');
   });

@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { acceptWebSocket } from '../../base/http/web-socket.ts';
 import { socketPair, type Transport, transports } from '../../base/testing/socket-pair.ts';
+import { encodeData } from '../../transport/spdy/frames.ts';
 import { clientFrame } from './testdata/client-frame.ts';
 import { runTunnel } from './tunnel.ts';
 
@@ -18,7 +19,7 @@ afterEach(() => {
 });
 
 /** `earlyBytes` arrive together with the client's request. */
-async function openTunnel(transport: Transport, earlyBytes: Buffer = Buffer.alloc(0)) {
+async function openTunnel(transport: Transport, earlyBytes: Buffer = Buffer.alloc(0), head = Buffer.from('head')) {
   const [clientSocket, accepted] = await socketPair(transport);
   const [backend, node] = await socketPair(transport);
   for (const socket of [clientSocket, accepted, backend, node]) sockets.push(socket.on('error', () => undefined));
@@ -31,7 +32,7 @@ async function openTunnel(transport: Transport, earlyBytes: Buffer = Buffer.allo
   const closeCode = once(client, 'close').then(([code]) => code as number);
   const [request] = (await once(server, 'upgrade')) as [IncomingMessage];
   const webSocket = await acceptWebSocket(request, accepted, earlyBytes, '');
-  const upgraded = { kind: 'upgraded', socket: backend, head: Buffer.from('head'), rawHeaders: [] } as const;
+  const upgraded = { kind: 'upgraded', socket: backend, head, rawHeaders: [] } as const;
   const closed = runTunnel({ webSocket, socket: accepted }, upgraded);
   await opened;
   return { client, clientSocket, node, backend, accepted, messages, closeCode, closed };
@@ -98,4 +99,19 @@ describe.each(transports)('over %s', (transport) => {
     clientSocket.end(clientFrame('last'));
     expect(String(await buffer(node))).toBe('last');
   });
+});
+
+test('a frame that is written in parts passes in one piece, in both directions', async () => {
+  const { client, node, messages } = await openTunnel('TCP', Buffer.alloc(0), Buffer.alloc(0));
+  const frame = encodeData(1, Buffer.from('data'), false);
+  const arrivals = Promise.all([once(node, 'data'), once(client, 'message')]);
+  node.setNoDelay(true);
+  for (const start of [0, 4, 8]) {
+    client.send(frame.subarray(start, start + 4));
+    node.write(frame.subarray(start, start + 4));
+    for (let turn = 0; turn < 20; turn++) await nextTurn();
+  }
+  const [[request]] = await arrivals;
+  expect(request).toEqual(frame);
+  expect(messages).toEqual([frame]);
 });

@@ -1,42 +1,64 @@
 import type { Duplex } from 'node:stream';
 import { DirectCopy } from '../../base/direct-copy.ts';
 import { messageBuffer } from '../../base/http/web-socket.ts';
-import { PacedWriter } from '../../base/paced-writer.ts';
+import { PacedWriter, type SendChunk } from '../../base/paced-writer.ts';
 import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
+import { HeaderJoiner } from '../../transport/spdy/header-joiner.ts';
 import type { Upgraded } from '../contracts/outgoing.ts';
 import { TunnelFrames } from './tunnel-frames.ts';
 import { type WebSocketClient, WebSocketSender } from './web-socket-sender.ts';
 
-/** Copies bytes between the messages of a paused WebSocket and a backend. Resolves when the backend has closed. */
+/** Copies SPDY between the messages of a paused WebSocket and a backend. Resolves when the backend has closed. */
 export function runTunnel(client: WebSocketClient, { socket: backend, head }: Upgraded): Promise<void> {
-  const { webSocket } = client;
+  const { webSocket, socket } = client;
   readBeforeWriteErrors(backend);
   const sender = new WebSocketSender(client, backend);
   const toBackend = new PacedWriter(backend, webSocket);
+  const requests = new HeaderJoiner();
+  const responses = new HeaderJoiner();
+  const sendToClient = (bytes: Buffer): void => void (bytes.length > 0 && sender.send(bytes));
   return new Promise((resolve) => {
-    webSocket.on('message', (message) => toBackend.write(messageBuffer(message)));
-    webSocket.on('close', () => closeAfterWriting(backend));
+    webSocket.on('message', (message) => toBackend.write(requests.join(messageBuffer(message))));
+    webSocket.on('close', () => {
+      toBackend.write(requests.end());
+      closeAfterWriting(backend);
+    });
     webSocket.on('error', () => undefined);
     backend.on('end', () => backend.end());
     backend.on('close', () => {
+      sendToClient(responses.end());
       sender.end();
       resolve();
     });
-    if (head.length > 0) sender.send(head);
-    sender.sendAllOf(backend);
-    unwrapInPlace(client.socket, backend);
+    sendToClient(responses.join(head));
+    const sendMessage = joining(responses, socket, (message, done) => webSocket.send(message, done));
+    if (!DirectCopy.start(backend, socket, sendMessage)) {
+      backend.on('data', (chunk: Buffer) => sendToClient(responses.join(chunk)));
+    }
+    unwrapInPlace(socket, backend, requests);
     webSocket.resume();
   });
 }
 
+function joining(joiner: HeaderJoiner, destination: Duplex, send: SendChunk): SendChunk {
+  return (chunk, done) => {
+    const bytes = joiner.join(chunk);
+    if (bytes.length > 0) send(bytes, done);
+    // DirectCopy expects the call as long as any write is pending.
+    else if (destination.writableLength > 0) destination.write(bytes, done);
+  };
+}
+
 /** Takes the client's data before the WebSocket library does, which listens for `data`. */
-function unwrapInPlace(socket: Duplex, backend: Duplex): void {
+function unwrapInPlace(socket: Duplex, backend: Duplex, joiner: HeaderJoiner): void {
   // The library would also see what the socket has read already.
   if (socket.readableLength > 0) return;
   const frames = new TunnelFrames();
+  const send = joining(joiner, backend, (payload, done) => backend.write(payload, done));
   DirectCopy.start(socket, backend, (chunk, done) => {
     const { payload, rest } = frames.unwrap(chunk);
-    backend.write(payload, done);
-    if (rest.length > 0) socket.emit('data', rest);
+    if (rest.length === 0) return send(payload, done);
+    backend.write(joiner.join(payload), done);
+    socket.emit('data', rest);
   });
 }

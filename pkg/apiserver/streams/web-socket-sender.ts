@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { DirectCopy } from '../../base/direct-copy.ts';
-import { PacedWriter, type SendChunk, type Source } from '../../base/paced-writer.ts';
+import { PacedWriter, type Source } from '../../base/paced-writer.ts';
 
 /** A WebSocket, and the connection that carries it. */
 export interface WebSocketClient {
@@ -14,21 +13,14 @@ export class WebSocketSender {
   readonly #webSocket: WebSocket;
   readonly #socket: Duplex;
   readonly #writer: PacedWriter;
-  readonly #sendMessage: SendChunk = (message, done) => this.#webSocket.send(message, done);
   constructor({ webSocket, socket }: WebSocketClient, source: Source) {
     this.#webSocket = webSocket;
     this.#socket = socket;
-    this.#writer = new PacedWriter(socket, source, this.#sendMessage);
+    this.#writer = new PacedWriter(socket, source, (message, done) => webSocket.send(message, done));
   }
 
   send(message: Buffer): void {
     this.#writer.write(message);
-  }
-
-  /** Sends the bytes of the source's connection in messages of any size. */
-  sendAllOf(connection: Duplex): void {
-    if (DirectCopy.start(connection, this.#socket, this.#sendMessage)) return;
-    connection.on('data', (chunk: Buffer) => this.send(chunk));
   }
 
   /** Closes the WebSocket after the last message. Closing it earlier would leave a slow client only 30 s to read. */
