@@ -40,11 +40,20 @@ function findOnreadFields(socket: NativeSocket): OnreadFields | undefined {
   return buffer && nextBuffer && callback && { buffer, nextBuffer, callback };
 }
 
+/** Holds back bytes that are useless to the destination until more have arrived. */
+export interface ChunkJoiner {
+  /** Returns what to send now, which may be nothing. */
+  join(chunk: Buffer): Buffer;
+  /** Returns the bytes that are still held. */
+  end(): Buffer;
+}
+
 /** One direction of a relay. No part of a buffer is read into while a write still needs it. */
 export class DirectCopy {
   readonly #source: NativeSocket;
   readonly #destination: NativeSocket;
   readonly #send: SendChunk;
+  readonly #joiner: ChunkJoiner | undefined;
   /** TLS delivers each record separately. The records of one turn of the event loop are sent together. */
   readonly #joinsReads: boolean;
   readonly #spareBuffers: Buffer[] = [];
@@ -56,10 +65,11 @@ export class DirectCopy {
   #isFlushScheduled = false;
   #pendingWrites = 0;
 
-  private constructor(source: NativeSocket, destination: NativeSocket, send: SendChunk) {
+  private constructor(source: NativeSocket, destination: NativeSocket, send: SendChunk, joiner?: ChunkJoiner) {
     this.#source = source;
     this.#destination = destination;
     this.#send = send;
+    this.#joiner = joiner;
     this.#joinsReads = 'encrypted' in source;
   }
 
@@ -69,11 +79,11 @@ export class DirectCopy {
    *
    * Returns false, and does nothing, unless both are connected sockets. Another stream may keep what was written to it.
    */
-  static start(source: Duplex, destination: Duplex, send: SendChunk): boolean {
+  static start(source: Duplex, destination: Duplex, send: SendChunk, joiner?: ChunkJoiner): boolean {
     if (!isNativeSocket(source) || !isNativeSocket(destination)) return false;
     onreadFields ??= findOnreadFields(source);
     if (onreadFields === undefined) return false;
-    new DirectCopy(source, destination, send).#takeOverReads(onreadFields);
+    new DirectCopy(source, destination, send, joiner).#takeOverReads(onreadFields);
     return true;
   }
 
@@ -128,12 +138,15 @@ export class DirectCopy {
       return;
     }
     let isPending = false;
-    this.#send(chunk, () => {
+    const done = (): void => {
       if (!isPending) return;
       release?.();
       this.#pendingWrites--;
       if (this.#pendingWrites === pendingWritesMax - 1) this.#source.resume();
-    });
+    };
+    const bytes = this.#joiner?.join(chunk) ?? chunk;
+    if (bytes.length > 0) this.#send(bytes, done);
+    else if (this.#destination.writableLength > 0) this.#destination.write(bytes, done);
     isPending = this.#destination.writableLength > 0;
     if (!isPending) {
       release?.();

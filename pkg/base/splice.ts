@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { SystemClock } from './clock.ts';
-import { DirectCopy } from './direct-copy.ts';
+import { type ChunkJoiner, DirectCopy } from './direct-copy.ts';
 import { attempt, errorCode } from './errors.ts';
 import { PacedWriter } from './paced-writer.ts';
 
@@ -18,8 +18,10 @@ const clock = new SystemClock();
  * - Data is sent on in the turn of the event loop in which it arrives.
  * - Each direction ends separately, after all its data.
  * - If one side breaks, the other gets the data that has arrived, and is then aborted.
+ *
+ * `joiner` gets the data of `second`.
  */
-export async function splice(first: Duplex, second: Duplex): Promise<void> {
+export async function splice(first: Duplex, second: Duplex, joiner?: ChunkJoiner): Promise<void> {
   for (const side of [first, second]) {
     side.allowHalfOpen = true;
     sendAtOnce(side);
@@ -27,7 +29,7 @@ export async function splice(first: Duplex, second: Duplex): Promise<void> {
     // A failure is handled when the side closes.
     side.on('error', () => undefined);
   }
-  await Promise.all([copy(first, second), copy(second, first)]);
+  await Promise.all([copy(first, second), copy(second, first, joiner)]);
 }
 
 /**
@@ -110,15 +112,24 @@ export function closeAfterReading(stream: Duplex): void {
   else stream.once('end', () => stream.destroy());
 }
 
-async function copy(from: Duplex, to: Duplex): Promise<void> {
+async function copy(from: Duplex, to: Duplex, joiner?: ChunkJoiner): Promise<void> {
   const writer = new PacedWriter(to, from);
-  const forward = (chunk: Buffer): void => writer.write(chunk);
-  const isDirect = DirectCopy.start(from, to, (chunk, done) => to.write(chunk, done));
+  const forward = (chunk: Buffer): void => writer.write(joiner?.join(chunk) ?? chunk);
+  const sendHeldBytes = (): void => {
+    const bytes = joiner?.end();
+    if (bytes !== undefined && bytes.length > 0) writer.write(bytes);
+  };
+  const end = (): void => {
+    sendHeldBytes();
+    to.end();
+  };
+  const isDirect = DirectCopy.start(from, to, (chunk, done) => to.write(chunk, done), joiner);
   if (!isDirect) from.on('data', forward).resume();
-  if (from.readableEnded) to.end();
-  else onNormalEnd(from, () => to.end());
+  if (from.readableEnded) end();
+  else onNormalEnd(from, end);
   await closed(from);
   from.off('data', forward);
+  sendHeldBytes();
   passOnClose(from, to);
 }
 

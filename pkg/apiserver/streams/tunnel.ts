@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { DirectCopy } from '../../base/direct-copy.ts';
 import { messageBuffer } from '../../base/http/web-socket.ts';
-import { PacedWriter, type SendChunk } from '../../base/paced-writer.ts';
+import { PacedWriter } from '../../base/paced-writer.ts';
 import { closeAfterWriting, readBeforeWriteErrors } from '../../base/splice.ts';
 import { HeaderJoiner } from '../../transport/spdy/header-joiner.ts';
 import type { Upgraded } from '../contracts/outgoing.ts';
@@ -31,8 +31,7 @@ export function runTunnel(client: WebSocketClient, { socket: backend, head }: Up
       resolve();
     });
     sendToClient(responses.join(head));
-    const sendMessage = joining(responses, socket, (message, done) => webSocket.send(message, done));
-    if (!DirectCopy.start(backend, socket, sendMessage)) {
+    if (!DirectCopy.start(backend, socket, (message, done) => webSocket.send(message, done), responses)) {
       backend.on('data', (chunk: Buffer) => sendToClient(responses.join(chunk)));
     }
     unwrapInPlace(socket, backend, requests);
@@ -40,25 +39,16 @@ export function runTunnel(client: WebSocketClient, { socket: backend, head }: Up
   });
 }
 
-function joining(joiner: HeaderJoiner, destination: Duplex, send: SendChunk): SendChunk {
-  return (chunk, done) => {
-    const bytes = joiner.join(chunk);
-    if (bytes.length > 0) send(bytes, done);
-    // DirectCopy expects the call as long as any write is pending.
-    else if (destination.writableLength > 0) destination.write(bytes, done);
-  };
-}
-
 /** Takes the client's data before the WebSocket library does, which listens for `data`. */
 function unwrapInPlace(socket: Duplex, backend: Duplex, joiner: HeaderJoiner): void {
   // The library would also see what the socket has read already.
   if (socket.readableLength > 0) return;
   const frames = new TunnelFrames();
-  const send = joining(joiner, backend, (payload, done) => backend.write(payload, done));
   DirectCopy.start(socket, backend, (chunk, done) => {
     const { payload, rest } = frames.unwrap(chunk);
-    if (rest.length === 0) return send(payload, done);
-    backend.write(joiner.join(payload), done);
-    socket.emit('data', rest);
+    const bytes = joiner.join(payload);
+    // DirectCopy expects the call of `done` if any write is pending afterwards.
+    if (bytes.length > 0 || rest.length > 0 || backend.writableLength > 0) backend.write(bytes, done);
+    if (rest.length > 0) socket.emit('data', rest);
   });
 }

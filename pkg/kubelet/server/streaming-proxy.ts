@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { splice } from '../../base/splice.ts';
+import { UpgradeJoiner } from '../../transport/spdy/header-joiner.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 const connectMsMax = 10_000;
@@ -24,7 +25,7 @@ export async function passThrough(request: IncomingMessage, client: Duplex, head
   }
   upstream.write(`${lines.join('\r\n')}\r\n\r\n`);
   if (first.length > 0) upstream.write(first);
-  void splice(client, upstream);
+  void splice(client, upstream, new UpgradeJoiner());
 }
 
 /** Some clients declare a chunked body for a request without one. Its terminator precedes the stream's first byte. */

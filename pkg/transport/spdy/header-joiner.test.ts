@@ -1,5 +1,5 @@
 import { encodeData } from './frames.ts';
-import { HeaderJoiner } from './header-joiner.ts';
+import { HeaderJoiner, UpgradeJoiner } from './header-joiner.ts';
 
 const frames = ['request', '', 'x'.repeat(300)].map((payload) => encodeData(1, Buffer.from(payload), false));
 
@@ -20,4 +20,16 @@ test.each([1, 3, 7, 8, 9, 16, 23])('with chunks of %d bytes, no complete frame o
     sent = Buffer.concat([sent, joiner.join(stream.subarray(start, end))]);
     if (!mayHold(end)) expect(sent).toEqual(stream.subarray(0, end));
   }
+});
+
+test.each([
+  ['101 Switching Protocols', 'SPDY/3.1', 0],
+  ['101 Switching Protocols', 'websocket', 4],
+  ['403 Forbidden', 'SPDY/3.1', 4],
+])('after the response %s with %s, %d of four bytes are sent', (status, protocol, count) => {
+  const joiner = new UpgradeJoiner();
+  const head = Buffer.from(`HTTP/1.1 ${status}\r\nUpgrade: ${protocol}\r\n\r\n`);
+  expect(joiner.join(head)).toEqual(head);
+  expect(joiner.join(Buffer.alloc(4))).toHaveLength(count);
+  expect(joiner.end()).toHaveLength(4 - count);
 });

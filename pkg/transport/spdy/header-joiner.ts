@@ -1,13 +1,16 @@
+import type { ChunkJoiner } from '../../base/direct-copy.ts';
 import { frameHeaderBytes } from './frames.ts';
 
 const lengthMask = 0xffffff;
+const emptyLine = '\r\n\r\n';
+const spdyUpgrade = /^HTTP\/1\.1 101 .*\r\nupgrade: SPDY\/3\.1\r\n/is;
 const empty = Buffer.alloc(0);
 
 /**
  * Keeps a relay from sending the header of a SPDY frame on its own. kubectl and containerd write each frame in three
  * parts, and a part that travels alone wakes every later process for nothing.
  */
-export class HeaderJoiner {
+export class HeaderJoiner implements ChunkJoiner {
   #headerLength = 0;
   /** The last three bytes that have arrived of a header. It ends with this length. */
   #payloadLength = 0;
@@ -27,7 +30,6 @@ export class HeaderJoiner {
     return isOnlyHeader ? empty : bytes;
   }
 
-  /** Returns the bytes that were still held when the stream ended. */
   end(): Buffer {
     const bytes = this.#heldBytes;
     this.#heldBytes = empty;
@@ -47,5 +49,25 @@ export class HeaderJoiner {
         if (this.#headerLength === 0) this.#missingPayloadBytes = this.#payloadLength;
       }
     }
+  }
+}
+
+/** Does the same for a stream that starts with an HTTP response, if its first chunk has a whole upgrade to SPDY. */
+export class UpgradeJoiner implements ChunkJoiner {
+  #isFirstChunk = true;
+  #frames: HeaderJoiner | undefined;
+
+  join(chunk: Buffer): Buffer {
+    if (!this.#isFirstChunk) return this.#frames?.join(chunk) ?? chunk;
+    this.#isFirstChunk = false;
+    const headEnd = chunk.indexOf(emptyLine);
+    const head = chunk.subarray(0, headEnd + emptyLine.length);
+    if (headEnd < 0 || !spdyUpgrade.test(head.toString('latin1'))) return chunk;
+    this.#frames = new HeaderJoiner();
+    return Buffer.concat([head, this.#frames.join(chunk.subarray(head.length))]);
+  }
+
+  end(): Buffer {
+    return this.#frames?.end() ?? empty;
   }
 }
