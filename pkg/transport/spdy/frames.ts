@@ -18,7 +18,7 @@ export type SpdyFrame =
 
 const version = 3;
 const finFlag = 1;
-export const frameHeaderBytes = 8;
+export const spdyHeaderBytes = 8;
 /** The shortest payload of each control frame that is parsed: SYN_STREAM, SYN_REPLY, RST_STREAM and PING. */
 const controlBytesMin: Readonly<Record<number, number>> = { 1: 10, 2: 4, 3: 8, 6: 4 };
 
@@ -108,7 +108,7 @@ function uint32(value: number): Buffer {
  */
 export class SpdyFrameReader extends FrameSplitter<SpdyFrame> {
   constructor() {
-    super({ headerBytes: frameHeaderBytes, payloadBytes: (header) => header.readUIntBE(5, 3), parse });
+    super({ headerBytes: spdyHeaderBytes, payloadBytes: (header) => header.readUIntBE(5, 3), parse });
   }
 }
 

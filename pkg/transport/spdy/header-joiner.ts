@@ -1,5 +1,5 @@
 import type { ChunkJoiner } from '../../base/direct-copy.ts';
-import { frameHeaderBytes } from './frames.ts';
+import { spdyHeaderBytes } from './frames.ts';
 
 const lengthMask = 0xffffff;
 const emptyLine = '\r\n\r\n';
@@ -20,7 +20,7 @@ export class HeaderJoiner implements ChunkJoiner {
   /** Returns what to send now, which is nothing if the chunk only begins a frame. */
   join(chunk: Buffer): Buffer {
     const isBetweenPayloads = this.#missingPayloadBytes === 0;
-    const bytesUntilPayload = frameHeaderBytes - this.#headerLength;
+    const bytesUntilPayload = spdyHeaderBytes - this.#headerLength;
     this.#follow(chunk);
     const bytes = this.#heldBytes.length === 0 ? chunk : Buffer.concat([this.#heldBytes, chunk]);
     const isIncomplete = this.#headerLength > 0 || this.#missingPayloadBytes > 0;
@@ -45,7 +45,7 @@ export class HeaderJoiner implements ChunkJoiner {
         offset += size;
       } else {
         this.#payloadLength = ((this.#payloadLength << 8) | (chunk[offset++] as number)) & lengthMask;
-        this.#headerLength = (this.#headerLength + 1) % frameHeaderBytes;
+        this.#headerLength = (this.#headerLength + 1) % spdyHeaderBytes;
         if (this.#headerLength === 0) this.#missingPayloadBytes = this.#payloadLength;
       }
     }
