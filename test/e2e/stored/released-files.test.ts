@@ -217,23 +217,23 @@ async function expectRollbackToSample(archivePrefix: string, nodes: readonly str
   expect(await run('coxswain kubectl -n sample get configmaps')).not.toContain('after-checkpoint');
 }
 
-/** Rolls back once more, which replaces the sample's container. */
-async function rollbackKeepsSandbox(): Promise<boolean> {
+/** Writes the file /marker in the sample's container, and rolls back once more. Returns the names in its root. */
+async function listRootAfterRollback(): Promise<string> {
   const podIp = (): Promise<string> => run('coxswain kubectl -n sample get pods -l app=web -o jsonpath={..podIP}');
   const before = await podIp();
   await run('coxswain kubectl -n sample exec deploy/web -- touch /marker; coxswain rollback --to=sample');
-  expect(await run('coxswain kubectl -n sample exec deploy/web -- ls /')).not.toContain('marker');
-  return (await podIp()) === before;
+  expect(await podIp()).toBe(before);
+  return run('coxswain kubectl -n sample exec deploy/web -- ls /');
 }
 
 test.each([
   ['quick-cluster-1.35.tar', 'checkpoint-quick', ['m-k8s']],
   ['cluster.tar', 'checkpoint', ['m-k8s', 'w1-k8s']],
-])('a checkpoint of release 1159e398 rolls back the cluster of %s', async (file, prefix, nodes) => {
+])('a checkpoint of format 1 rolls back the cluster of %s, and keeps its pods running', async (file, prefix, nodes) => {
   const directory = '$SAMPLES/../1159e398';
   await run(`coxswain create --from "${directory}/${file}"`);
   await expectRollbackToSample(`${directory}/${prefix}`, nodes);
-  expect(await rollbackKeepsSandbox()).toBe(true);
+  expect(await listRootAfterRollback()).toContain('marker');
 });
 
 test.each([
@@ -245,7 +245,7 @@ test.each([
   expect(await run('coxswain status')).toMatch(/fast timers/i);
   await expectSavedNote();
   await expectRollbackToSample(`${directory}/${prefix}`, ['m-k8s']);
-  expect(await rollbackKeepsSandbox()).toBe(true);
+  expect(await listRootAfterRollback()).not.toContain('marker');
 });
 
 describe.each(['e91122d6', 'dfcad222', 'b3a5255f', '1159e398'])('the settings of release %s', (release) => {
