@@ -35,7 +35,7 @@ describe('the log writer', () => {
     });
   });
   afterEach(async () => {
-    byThread.mockRestore();
+    jest.restoreAllMocks();
     await writer.close();
     closeSync(fd);
   });
@@ -58,7 +58,7 @@ describe('the log writer', () => {
     { alone: false, ends: 0 },
   ])('ends the unused thread $ends times if alone is $alone, and goes on writing', async ({ alone, ends }) => {
     isAlone = alone;
-    using terminate = jest.spyOn(Worker.prototype, 'terminate');
+    const terminate = jest.spyOn(Worker.prototype, 'terminate');
     await write(60);
     expect(terminate).not.toHaveBeenCalled();
     nowMs += 21_000;
