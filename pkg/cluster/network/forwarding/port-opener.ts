@@ -25,12 +25,20 @@ interface Order {
 /** A reply without a socket is the last one. */
 type Reply = Pick<Order, 'id'> & Partial<Opened>;
 
-/** Runs the port opener, which exits when the channel closes. */
-export function servePorts(): void {
+/** Runs the port opener. It holds 13 MB, so it exits after `idleMs` without an order, or when the channel closes. */
+export function servePorts(idleMs = 30_000): void {
+  let idleTimer: NodeJS.Timeout | undefined;
+  const fulfill = async ({ id, requests }: Order): Promise<void> => {
+    const label: Reply = { id };
+    await sendPorts(requests, label);
+    process.send?.(label);
+    clearTimeout(idleTimer);
+    idleTimer = setTimeout(() => process.exit(), idleMs).unref();
+  };
   process.on('message', (order: Order | typeof wakeUp) => {
-    if (order === wakeUp) return;
-    const label: Reply = { id: order.id };
-    void sendPorts(order.requests, label).then(() => process.send?.(label));
+    // After an exit between the two messages, the script would consume the order.
+    clearTimeout(idleTimer);
+    if (order !== wakeUp) void fulfill(order);
   });
 }
 
