@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 
 const workers = 4;
 const filesPerWorker = 2;
@@ -42,7 +42,7 @@ export async function runInParallel(count: number): Promise<ParallelResult> {
     const files = writeTests(folder, count);
     const jest = spawn(
       process.execPath,
-      [fileURLToPath(import.meta.resolve('jest/bin/jest')), `--maxWorkers=${workers}`],
+      [createRequire(import.meta.filename).resolve('jest/bin/jest'), `--maxWorkers=${workers}`],
       {
         cwd: folder,
         env: { ...process.env, TMPDIR: temporary },
