@@ -24,6 +24,8 @@ mkdir -p "$root/var/cache/coxswain"; cp "$package" "$root/var/cache/coxswain/"
 chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive LC_ALL=C \
   dpkg --install "/var/cache/coxswain/$(basename "$package")" >>"$work/image.log" 2>&1
 rm "$root/usr/sbin/policy-rc.d"; touch "$root/var/cache/coxswain/installed"
+# The VMs cannot pull, so their pods need the built-in nginx.
+echo COXSWAIN_OFFLINE=1 >>"$root/etc/default/coxswain"
 # systemd would copy this ID to every VM, and DHCP would then give them all the same address.
 rm -f "$root/var/lib/dbus/machine-id"
 
