@@ -122,3 +122,12 @@ test('fetches registry credentials from the host, and continues without them on 
   rmSync(file);
   expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([]);
 });
+
+test('the advice on a server names its own setting, and no command of a host', async () => {
+  const image = 'docker.io/library/nginx:1.26';
+  const message = 'Head "https://registry-1.docker.io/v2/library/nginx/manifests/1.26": dial tcp: no such host';
+  writeFileSync(file, JSON.stringify({ offline: false, isServer: true, builtIn: { [image]: ['built'] } }));
+  expect(await hostImages.pullAdvice(image, message)).toContain('COXSWAIN_OFFLINE=1 to /etc/default/coxswain');
+  writeFileSync(file, JSON.stringify({ offline: true, isServer: true }));
+  expect(await hostImages.pullAdvice(image, message)).toBeUndefined();
+});

@@ -14,6 +14,8 @@ import { dockerConfigEntries, lookUp } from './docker-config.ts';
 /** The file that a local cluster's driver writes to each node (pkg/cluster/images/store/built-in-images.ts). */
 interface Settings {
   readonly offline?: boolean;
+  /** Set by the Debian package. No command of a host configures such a node, and `offline` blocks no traffic. */
+  readonly isServer?: boolean;
   /** Image IDs by full name. */
   readonly builtIn?: Readonly<Record<string, readonly string[]>>;
   /** The response is encrypted with `encryptionKey`. */
@@ -29,8 +31,13 @@ const deniedPattern = /unauthorized|authorization failed|access denied|denied:|n
 const unreachablePattern = /(?:\/v2\/|\/manifests\/[^"]*)": dial tcp|the host cannot reach /;
 const offlineAdvice =
   'the cluster is offline, so it reaches only registries that run in it: use "coxswain load IMAGE", or run "coxswain start --offline=false"';
-const builtInAdvice =
-  'to use the built-in image of this name, which differs from the official one, run "coxswain start --offline"';
+
+function builtInAdvice(isServer: boolean): string {
+  const fix = isServer
+    ? 'add COXSWAIN_OFFLINE=1 to /etc/default/coxswain on the node, and run "systemctl restart coxswain-images"'
+    : 'run "coxswain start --offline"';
+  return `to use the built-in image of this name, which differs from the official one, ${fix}`;
+}
 
 /** Image settings that the host of a local cluster passes to a node. On other nodes, the file is absent. */
 export class HostImages {
@@ -57,10 +64,11 @@ export class HostImages {
 
   /** Returns a sentence for a failed pull, if the cluster's settings can be the cause. */
   async pullAdvice(fullName: string, error: string): Promise<string | undefined> {
-    const { offline = false, builtIn } = await this.#settings();
-    if (offline) return unreachablePattern.test(error) ? offlineAdvice : undefined;
+    const { offline = false, isServer = false, builtIn } = await this.#settings();
+    const isUnreachable = unreachablePattern.test(error);
+    if (offline) return isUnreachable && !isServer ? offlineAdvice : undefined;
     if (deniedPattern.test(error)) return this.#loginAdvice(fullName.replace(/\/.*/, ''));
-    return builtIn?.[fullName] !== undefined && unreachablePattern.test(error) ? builtInAdvice : undefined;
+    return builtIn?.[fullName] !== undefined && isUnreachable ? builtInAdvice(isServer) : undefined;
   }
 
   async #loginAdvice(registry: string): Promise<string | undefined> {

@@ -7,5 +7,5 @@ const builtIn = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')).builtI
 for (const [name, id] of Object.entries(JSON.parse(readFileSync(source, 'utf8'))))
   builtIn[name] = [...new Set([...(builtIn[name] ?? []), id])];
 const offline = !['', '0', 'false'].includes(process.env.COXSWAIN_OFFLINE ?? '');
-writeFileSync(`${file}.new`, JSON.stringify({ offline, builtIn }), { flush: true });
+writeFileSync(`${file}.new`, JSON.stringify({ offline, isServer: true, builtIn }), { flush: true });
 renameSync(`${file}.new`, file);
