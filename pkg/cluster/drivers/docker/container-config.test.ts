@@ -7,7 +7,6 @@ import {
   loopbackPortsOf,
   mountsInContainer,
   type ContainerRequest,
-  withoutPropagation,
 } from './container-config.ts';
 import type { EngineFacts } from './engine.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
@@ -56,7 +55,6 @@ test("a path gets the host's later mounts if any of its mounts asks for them", (
   const mount = { hostPath: '/src', nodePath: '/a', readOnly: false };
   const config = configOf({ settings: { ...plain, mounts: [mount, { ...mount, nodePath: '/b', followsHost: true }] } });
   expect(config.HostConfig?.Mounts?.[1]?.BindOptions).toEqual({ Propagation: 'rslave' });
-  expect(withoutPropagation(config).HostConfig?.Mounts?.[1]).not.toHaveProperty('BindOptions');
 });
 
 test("the container reaches only the allowed ports, proxies and mirrors of the host's loopback interface", () => {

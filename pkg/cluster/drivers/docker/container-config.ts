@@ -144,9 +144,3 @@ export function withKernelModules(config: Docker.ContainerCreateOptions): Docker
   const modules = { Type: 'bind', Source: '/lib/modules', Target: '/lib/modules', ReadOnly: true } as const;
   return { ...config, HostConfig: { ...config.HostConfig, Mounts: [...(config.HostConfig?.Mounts ?? []), modules] } };
 }
-
-/** Keeps the labels, so that the next start does not replace the container. */
-export function withoutPropagation(config: Docker.ContainerCreateOptions): Docker.ContainerCreateOptions {
-  const Mounts = config.HostConfig?.Mounts?.map(({ BindOptions: _, ...mount }) => mount);
-  return { ...config, HostConfig: { ...config.HostConfig, Mounts } };
-}

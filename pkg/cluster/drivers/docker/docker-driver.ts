@@ -11,14 +11,7 @@ import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, labelFilter } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
-import {
-  configLabel,
-  containerConfig,
-  containerName,
-  portLabel,
-  withKernelModules,
-  withoutPropagation,
-} from './container-config.ts';
+import { configLabel, containerConfig, containerName, portLabel, withKernelModules } from './container-config.ts';
 import { waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
 import { engineRefusalFix, isConflict, startContainer, unlessMissing } from './engine.ts';
@@ -89,16 +82,9 @@ export class DockerDriver {
     const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config);
     const keepsRunning = isRunning && fits;
     if (keepsRunning) await this.#update(new ClusterContainer(container, label));
-    const cluster = await progress.phase('container started', async (detail) => {
+    const cluster = await progress.phase('container started', (detail) => {
       detail('copying Coxswain');
-      try {
-        return await this.#boot(container, cas, keepsRunning);
-      } catch (err) {
-        // Only the engine knows whether a path is on a private mount of its host, as in a virtual machine it may be.
-        if (!isConflict(err, 'propagation')) throw err;
-        progress.note("Warning: a mounted path is private on the engine's host, so no later mount reaches the nodes");
-        return this.#boot(await this.#replaceContainer(withoutPropagation(config)), cas, false);
-      }
+      return this.#boot(container, cas, keepsRunning);
     });
     await this.#objects.list();
     this.#objects.forwarder.start(this.#options.bundle);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { engineAddresses } from './engine-address.ts';
-import { engineFacts, type EngineFacts } from './engine.ts';
+import { engineFacts, startContainer, type EngineFacts } from './engine.ts';
 import { dockerChecks, engineChecks, isUserService } from './host-checks.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';
 
@@ -110,4 +110,13 @@ test.each([
 ])('whether a logout can end the containers of %s', async (_, options, url, expected) => {
   const facts = await factsOf('Engine', { SecurityOptions: options });
   expect(isUserService(facts, { url, origin: '', options: {} })).toBe(expected);
+});
+
+test('a start fails with the fix if the engine cannot propagate a mount', async () => {
+  const refusal = 'path /src is mounted on / but it is not a shared or slave mount';
+  const container = { start: jest.fn().mockRejectedValue(new Error(refusal)) };
+  await expect(startContainer(container, 'the container')).rejects.toMatchObject({
+    message: `cannot start the container: ${refusal}`,
+    fix: expect.stringContaining('remove "propagation"'),
+  });
 });

@@ -156,13 +156,17 @@ export function isConflict(err: unknown, resource: keyof typeof conflictPatterns
 export const engineRefusalFix =
   'check that the engine has free disk space and allows containers with added capabilities, or restart it';
 
+const privateMountFix =
+  'remove "propagation" from the kind file, or run "mount --make-rshared" for that mount on the engine\'s host';
+
 /** Starts a container. `what` names it in an error. */
 export async function startContainer(container: Pick<Docker.Container, 'start'>, what: string): Promise<void> {
   await container.start().catch((cause: unknown) => {
     const message = `cannot start ${what}: ${errorMessage(cause)}`;
-    throw isConflict(cause, 'port')
-      ? new ClusterError('port-taken', message, 'free that port, or choose another one', { cause })
-      : new ClusterError('boot-failed', message, engineRefusalFix, { cause });
+    if (isConflict(cause, 'port'))
+      throw new ClusterError('port-taken', message, 'free that port, or choose another one', { cause });
+    const fix = isConflict(cause, 'propagation') ? privateMountFix : engineRefusalFix;
+    throw new ClusterError('boot-failed', message, fix, { cause });
   });
 }
 
