@@ -24,7 +24,7 @@ import {
   withCondition,
   type Definition,
 } from '../../api/kinds/apiextensions/definition.ts';
-import { deleteInstances } from './instances.ts';
+import { deleteInstances, type TerminatingDefinition } from './instances.ts';
 import { takenNames, withEstablished, withAcceptedNames } from './naming.ts';
 import { isServed, rawResource, servedVersions, type ServingParts } from './served-versions.ts';
 import { withStructuralCondition } from './structural-condition.ts';
@@ -223,7 +223,7 @@ export class CustomResources implements Runnable {
 
   async #finalize(name: string): Promise<ReconcileResult | void> {
     const definition = this.#known.get(name);
-    if (definition === undefined || !finalizersOf(definition.object).includes(cleanupFinalizer)) return;
+    if (definition?.deleted !== true || !finalizersOf(definition.object).includes(cleanupFinalizer)) return;
     const now = formatTime(this.#deps.clock.nowMs());
     const condition = (status: 'True' | 'False', reason: string, message: string): Promise<void> =>
       this.#write(definition, (current) =>
@@ -235,12 +235,12 @@ export class CustomResources implements Runnable {
       await condition('True', 'InstanceDeletionInProgress', 'CustomResource deletion is in progress');
       try {
         const { storage, clock } = this.#deps;
-        const exists = async (): Promise<boolean> => {
-          const stored = await storage.get(definitions, { namespace: '', name });
-          return stored !== undefined && isSame(definition, stored);
+        const terminating: TerminatingDefinition = {
+          isKnown: () => isSame(definition, this.#known.get(name)?.object),
+          isStored: async () => isSame(definition, (await storage.get(definitions, { namespace: '', name }))?.object),
         };
-        if ((await deleteInstances(storage, rawResource(definition), clock, exists)) > 0)
-          return { requeueAfterMs: instancesRecheckMs };
+        const isEmpty = await deleteInstances(storage, rawResource(definition), clock, terminating);
+        if (!isEmpty) return { requeueAfterMs: instancesRecheckMs };
       } catch (err) {
         await condition('True', 'InstanceDeletionFailed', `could not list instances: ${errorMessage(err)}`);
         throw err;
@@ -258,12 +258,12 @@ export class CustomResources implements Runnable {
       finalizersOf(object).filter((finalizer) => finalizer !== cleanupFinalizer);
     try {
       await storage.update(definitions, key, (current) => {
-        if (current === undefined || !isSame(definition, current)) throw new StorageError('notFound', 'gone');
+        if (current === undefined || !isSame(definition, current.object)) throw new StorageError('notFound', 'gone');
         const left = kept(current.object);
         return left.length === 0 ? current.object : setMeta(current.object, { finalizers: left });
       });
       await storage.delete(definitions, key, (current) => {
-        if (!isSame(definition, current)) throw new StorageError('notFound', 'gone');
+        if (!isSame(definition, current.object)) throw new StorageError('notFound', 'gone');
         if (kept(current.object).length > 0) throw new StorageError('conflict', 'other finalizers remain');
       });
     } catch (err) {
@@ -275,14 +275,14 @@ export class CustomResources implements Runnable {
     const { name } = definition;
     try {
       const stored = await this.#deps.storage.update(definitions, { namespace: '', name }, (current) => {
-        if (current === undefined || !isSame(definition, current)) throw new StorageError('notFound', 'gone');
+        if (current === undefined || !isSame(definition, current.object)) throw new StorageError('notFound', 'gone');
         const next = change(current.object);
         return next === current.object
           ? next
           : withOwnedStatus(this.#deps, 'apiextensions.k8s.io', 'customresourcedefinitions', next, current.object);
       });
       // Update local state before the watch event arrives, because the next CRD in the queue depends on it.
-      if (this.#known.get(name)?.uid !== definitionOf(stored.object).uid) return;
+      if (!isSame(definition, this.#known.get(name)?.object)) return;
       this.#serve(stored.object);
     } catch (err) {
       if (!(err instanceof StorageError) || err.code !== 'notFound') throw err;
@@ -290,7 +290,12 @@ export class CustomResources implements Runnable {
   }
 }
 
-/** With several API servers, a CRD can be deleted and recreated while one server still processes the old one. */
-function isSame({ uid }: Definition, { object }: Stored): boolean {
-  return definitionOf(object).uid === uid;
+/**
+ * With several API servers, a CRD can be deleted and recreated while one server still processes the old one. A rollback
+ * takes the deletion of a CRD back, and keeps its UID.
+ */
+function isSame({ uid, deleted }: Definition, object: JsonObject | undefined): boolean {
+  if (object === undefined) return false;
+  const other = definitionOf(object);
+  return other.uid === uid && other.deleted === deleted;
 }

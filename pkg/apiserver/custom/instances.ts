@@ -8,17 +8,24 @@ import { StorageError, type Storage, type StorageResource, type Stored } from '.
 const pageMax = 500;
 const uidOf = (object: JsonObject): unknown => metadataOf(object)['uid'];
 
+/** Tells whether a CRD is still the one whose deletion started the cleanup. */
+export interface TerminatingDefinition {
+  /** Asks the server's mirror, which is cheap but can lag. */
+  isKnown(): boolean;
+  isStored(): Promise<boolean>;
+}
+
 /**
- * Deletes all objects of a terminating CRD. Objects with finalizers are only marked for deletion. Resolves to the
- * number of remaining objects, or 0 if the CRD no longer exists.
+ * Deletes all objects of a terminating CRD. Objects with finalizers are only marked for deletion. Resolves to true if
+ * none remains. Stops early if the CRD is gone, replaced or rolled back.
  */
 export async function deleteInstances(
   storage: Storage,
   resource: StorageResource,
   clock: Clock,
-  definitionExists: () => Promise<boolean>,
-): Promise<number> {
-  let left = 0;
+  definition: TerminatingDefinition,
+): Promise<boolean> {
+  let isEmpty = true;
   let after: { readonly namespace: string; readonly name: string } | undefined;
   for (;;) {
     const page = await storage.list(resource, {
@@ -27,9 +34,12 @@ export async function deleteInstances(
       ...(after === undefined ? {} : { after }),
     });
     // Checked after listing, so the list cannot contain objects of a recreated CRD with the same name.
-    if (!(await definitionExists())) return 0;
-    for (const item of page.items) if (await deleteInstance(storage, resource, item, clock)) left++;
-    if (page.next === undefined) return left;
+    if (!(await definition.isStored())) return false;
+    for (const item of page.items) {
+      if (!definition.isKnown()) return false;
+      if (await deleteInstance(storage, resource, item, clock, definition)) isEmpty = false;
+    }
+    if (page.next === undefined) return isEmpty;
     after = page.next;
   }
 }
@@ -38,12 +48,15 @@ export async function deleteInstances(
 async function deleteInstance(
   storage: Storage,
   resource: StorageResource,
-  { key, object }: Stored,
+  { key, object, revision }: Stored,
   clock: Clock,
+  definition: TerminatingDefinition,
 ): Promise<boolean> {
   for (;;) {
     const current = await storage.get(resource, key);
     if (current === undefined || uidOf(current.object) !== uidOf(object)) return false;
+    // A rollback restores an object with its UID, after it has restored the CRD.
+    if (current.revision !== revision && !(await definition.isStored())) return true;
     const held = finalizersOf(current.object).filter(
       (finalizer) => finalizer !== 'orphan' && finalizer !== 'foregroundDeletion',
     );
@@ -55,7 +68,7 @@ async function deleteInstance(
         return false;
       }
       await storage.update(resource, key, (now) => {
-        if (now === undefined || uidOf(now.object) !== uidOf(object)) throw new StorageError('notFound', 'gone');
+        if (now?.revision !== current.revision) throw new StorageError('conflict', 'changed meanwhile');
         const { deletionTimestamp, generation } = metadataOf(now.object);
         if (typeof deletionTimestamp === 'string') return now.object;
         return setMeta(now.object, {

@@ -13,7 +13,7 @@ import { storageResource } from '../contracts/stored-resources.ts';
 import { markCrdTerminating } from '../objects/mark-crd-terminating.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
-import type { Storage, StorageResource } from '../storage/storage.ts';
+import type { Storage, StorageResource, Stored } from '../storage/storage.ts';
 import { CustomResources } from './custom-resources.ts';
 import type { StructuralSchema } from '../../api/structural/schema.ts';
 
@@ -31,16 +31,16 @@ const foos: StorageResource = {
   storageVersion: 'example.com/v1',
 };
 
-/** Simulates a busy server: lists of custom objects block until `gate` resolves. */
-const busy = (store: Storage, gate: Promise<void>): Storage =>
+/** Simulates a busy server: each call of the method for custom objects waits for `gate`. */
+const busy = (store: Storage, method: keyof Storage, gate: () => Promise<void>): Storage =>
   new Proxy(store, {
     get: (target, name) => {
       const value: unknown = Reflect.get(target, name);
       if (typeof value !== 'function') return value;
-      if (name !== 'list') return value.bind(target) as unknown;
-      return async (...[resource, options]: Parameters<Storage['list']>) => {
-        if (resource.group === foos.group) await gate;
-        return store.list(resource, options);
+      if (name !== method) return value.bind(target) as unknown;
+      return async (resource: StorageResource, ...args: readonly unknown[]) => {
+        if (resource.group === foos.group) await gate();
+        return value.call(target, resource, ...args) as unknown;
       };
     },
   });
@@ -106,7 +106,13 @@ test('cleanup of a deleted CRD does not affect a recreated CRD with the same nam
   const gate = new Promise<void>((resolve) => {
     open = resolve;
   });
-  const servers = [start(store, stop.signal), start(busy(store, gate), stop.signal)];
+  const servers = [
+    start(store, stop.signal),
+    start(
+      busy(store, 'list', () => gate),
+      stop.signal,
+    ),
+  ];
   const create = async (uid: string): Promise<void> => {
     await define(store, uid);
     await until(async () =>
@@ -130,3 +136,46 @@ test('cleanup of a deleted CRD does not affect a recreated CRD with the same nam
   stop.abort();
   await Promise.all(servers);
 });
+
+test.each(['list', 'get', 'update'] as const)(
+  'a rollback during the %s of a custom object ends the cleanup of its CRD',
+  async (method) => {
+    const store = new MemoryStorage();
+    const clock = new VirtualClock(0);
+    const stop = new AbortController();
+    const reached = Promise.withResolvers<void>();
+    const rolledBack = Promise.withResolvers<void>();
+    const gate = (): Promise<void> => {
+      reached.resolve();
+      return rolledBack.promise;
+    };
+    const running = start(busy(store, method, gate), stop.signal, 1, clock);
+    await define(store, 'uid');
+    await advanceSeconds(clock, 1);
+    const createFoo = (name: string, finalizers: readonly string[]): Promise<Stored> => {
+      const metadata = { name, namespace: 'x', uid: name, finalizers };
+      return store.create(foos, { namespace: 'x', name }, { kind: 'Foo', apiVersion: 'example.com/v1', metadata });
+    };
+    const first = await createFoo('a', ['example.com/keep']);
+    const untouched = await createFoo('b', []);
+    const saved = must(await store.get(definitions, key), 'the definition exists');
+    await store.update(definitions, key, () => markCrdTerminating(saved.object, '2030-01-01T00:00:00Z'));
+    await reached.promise;
+
+    store.overwrite(foos, first.key, undefined);
+    store.overwrite(definitions, key, undefined);
+    store.overwrite(definitions, key, saved.object);
+    store.overwrite(foos, first.key, first.object);
+    const restoredDefinition = await store.get(definitions, key);
+    const restoredFirst = await store.get(foos, first.key);
+    await advanceSeconds(clock, 1);
+    rolledBack.resolve();
+    await advanceSeconds(clock, 2);
+    stop.abort();
+    await running;
+
+    expect(await store.get(definitions, key)).toEqual(restoredDefinition);
+    expect(await store.get(foos, first.key)).toEqual(restoredFirst);
+    expect(await store.get(foos, untouched.key)).toEqual(untouched);
+  },
+);
