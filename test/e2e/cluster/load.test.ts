@@ -69,7 +69,11 @@ spec:
       () => pods('app=load'),
       (rows) => rows.length === 0,
       startMs,
-    );
+    ).catch(async (cause: unknown) => {
+      // The next file replaces the cluster, with its logs.
+      const events = await kubectl('get', 'events', '--field-selector=type=Warning');
+      throw new Error(`some pods remain, with these warnings:\n${events}`, { cause });
+    });
     expect(await controlPlane()).toEqual(containers);
     expect(await leaders()).toEqual(seen);
   },

@@ -68,7 +68,7 @@ const engine = createServer((request, response) => {
 });
 
 beforeAll(async () => {
-  for (const name of ['images', 'node/docker', 'probe'])
+  for (const name of ['images', 'node/docker', 'node/tools', 'probe'])
     mkdirSync(path.join(parts.deployDirectory, name), { recursive: true });
   writeFileSync(parts.bundle, '');
   builtArchive = await buffer(archiveOf([{ target: '/node.tar', content: 'x', mode: 0o644 }]));

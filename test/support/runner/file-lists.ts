@@ -15,6 +15,7 @@ export const clusterSample: readonly string[] = [
   'host-path',
   'image-volume',
   'ingress',
+  'interrupted-delete',
   'load-balancer',
   'metrics',
   'reset',

@@ -53,7 +53,7 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
 
 beforeAll(async () => {
   directory = await mkdtemp(path.join(tmpdir(), 'container-build-'));
-  for (const name of ['images', 'node/docker', 'probe'])
+  for (const name of ['images', 'node/docker', 'node/tools', 'probe'])
     await mkdir(path.join(directory, 'deploy', name), { recursive: true });
   for (const file of ['coxswain.cjs', 'node.tar']) await writeFile(path.join(directory, file), `content of ${file}`);
   const socketPath = path.join(directory, 'docker.sock');

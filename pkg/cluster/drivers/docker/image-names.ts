@@ -24,7 +24,9 @@ interface Manifest {
 export async function imageInputs({ deployDirectory, bundle }: Installation): Promise<string> {
   const hash = createHash('sha256').update((await bundleRelease(bundle)) ?? readFileSync(bundle));
   // The npm archive has no tests, and no hidden files such as .DS_Store.
-  for (const directory of ['images', 'node', 'node/docker'].map((name) => path.join(deployDirectory, name)))
+  for (const directory of ['images', 'node', 'node/docker', 'node/tools'].map((name) =>
+    path.join(deployDirectory, name),
+  ))
     for (const file of readdirSync(directory)
       .filter((name) => !name.startsWith('.'))
       .sort()

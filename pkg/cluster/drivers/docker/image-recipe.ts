@@ -49,6 +49,7 @@ function settingsLayer({ deployDirectory }: ImageBuild, layout: string, manifest
   for (const name of bundleCommands) addCommand(name, `coxswain ${name}`);
   addCommand('kubeconfig', `${imageScript} kubeconfig`);
   layer.addCopy('usr/local/bin/coxswain', path.join(deployDirectory, 'images/coxswain.sh'), 0o755);
+  layer.addCopy('usr/local/bin/crun', path.join(deployDirectory, 'node/tools/crun'), 0o755);
   for (const name of ['docker/cluster-container.sh', 'cgroups.sh', 'network.sh', 'rotate-log.sh'])
     layer.addCopy(`${imageScriptsDirectory.slice(1)}/${name}`, path.join(deployDirectory, 'node', name), 0o755);
   for (const name of ['etc/cni/net.d', 'etc/kubernetes', 'var/log/pods', 'var/lib/kubelet', 'var/lib/cni'])

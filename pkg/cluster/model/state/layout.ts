@@ -146,7 +146,7 @@ export const bundleCommands = ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etc
 /** The tool that marks the directory as a cluster's. */
 export const markerTool = 'crun-rootless';
 /** The commands there that are links to deploy/node/tools. */
-export const toolCommands = [markerTool, ...'service poweroff halt shutdown sudo'.split(' ')];
+export const toolCommands = [markerTool, ...'crun service poweroff halt shutdown sudo'.split(' ')];
 
 /** The build outputs in a cluster's cache that any user can use. */
 const portableBuilds = {
