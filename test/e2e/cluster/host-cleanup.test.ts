@@ -125,7 +125,7 @@ test.each([
   const { status, stderr } = spawnSync('nsenter', cluster('delete'), options);
   expect([status, stderr]).toEqual([0, '']);
   expect(sandboxPid(root)).toBeUndefined();
-  expect(readdirSync(stateDirectory).sort()).toEqual(['bin', 'cache', 'kubeconfig']);
+  expect(readdirSync(stateDirectory).sort()).toEqual(['.gitignore', 'bin', 'cache', 'kubeconfig']);
   expect(host()).toEqual(before);
 });
 
