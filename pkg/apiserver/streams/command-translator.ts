@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import type { Clock, Timer } from '../../base/clock.ts';
+import { afterIoTimeout, type Clock, type Timer } from '../../base/clock.ts';
 import { messageBuffer } from '../../base/http/web-socket.ts';
 import { parseJsonObject } from '../../base/json.ts';
 import { PacedWriter } from '../../base/paced-writer.ts';
-import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
+import { SpdyClient, type SpdyStream, type StreamEvents } from '../../transport/spdy/client.ts';
 import {
   commandChannels,
   type CommandStatus,
@@ -21,6 +21,12 @@ import { WebSocketSender, type WebSocketClient } from './web-socket-sender.ts';
 const abnormalClosure = 1006;
 /** The Status of a failed command repeats its arguments, which can take a megabyte. */
 const statusBytesMax = 4 * 1024 * 1024;
+/**
+ * containerd gives up on a command whose streams it has not accepted 30 seconds after the upgrade. It then still replies
+ * to them, and leaves the connection open. Its time starts before ours, so this limit is shorter.
+ */
+const acceptMsMax = 25_000;
+const notAccepted = `the container runtime has not responded within ${acceptMsMax / 1000} s; the node may be overloaded`;
 
 interface Input {
   readonly stream: SpdyStream;
@@ -39,6 +45,8 @@ export class CommandTranslator {
   readonly #spdy: SpdyClient;
   readonly #sender: WebSocketSender;
   readonly #inputs = new Map<number, Input>();
+  readonly #acceptTimer: Timer;
+  #unacceptedStreams = 0;
   #openOutputs = 0;
   #statusBytes = Buffer.alloc(0);
   #hasInput = false;
@@ -50,6 +58,7 @@ export class CommandTranslator {
     this.#client = client;
     this.#backendSocket = backend.socket;
     this.closed = new Promise((resolve) => backend.socket.once('close', () => resolve()));
+    this.#acceptTimer = afterIoTimeout(clock, acceptMsMax, () => this.#end(failureStatus(notAccepted)));
     this.#spdy = new SpdyClient(backend.socket, backend.head, () => this.#end());
     this.#sender = new WebSocketSender(connection, this.#spdy);
     this.#openOutput('error');
@@ -65,8 +74,17 @@ export class CommandTranslator {
     client.resume();
   }
 
+  #open(type: string, events: StreamEvents): SpdyStream {
+    const onReply = (): void => {
+      this.#unacceptedStreams--;
+      if (this.#unacceptedStreams === 0) this.#acceptTimer.cancel();
+    };
+    this.#unacceptedStreams++;
+    return this.#spdy.open({ streamtype: type }, { ...events, onReply });
+  }
+
   #openInput(type: 'stdin' | 'resize'): void {
-    const stream = this.#spdy.open({ streamtype: type }, { onData: () => undefined, onEnd: () => undefined });
+    const stream = this.#open(type, { onData: () => undefined, onEnd: () => undefined });
     const writer = new PacedWriter(this.#backendSocket, this.#client, (payload, done) => stream.write(payload, done));
     this.#inputs.set(commandChannels[type], { stream, writer });
   }
@@ -84,7 +102,7 @@ export class CommandTranslator {
       if (this.#openOutputs === 0) this.#end();
     };
     this.#openOutputs++;
-    this.#spdy.open({ streamtype: type }, { onData, onEnd });
+    this.#open(type, { onData, onEnd });
   }
 
   /** As upstream does, this ignores messages for a channel that is not open. */
@@ -118,11 +136,12 @@ export class CommandTranslator {
   }
 
   /** The Status follows all output, because some clients stop reading when they get it. */
-  #end(): void {
+  #end(failure?: CommandStatus): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.#acceptTimer.cancel();
     this.#graceTimer?.cancel();
-    this.#sender.send(statusMessage(translatedStatus(this.#statusBytes.toString())));
+    this.#sender.send(statusMessage(failure ?? translatedStatus(this.#statusBytes.toString())));
     this.#sender.end();
     this.#spdy.close();
   }

@@ -16,6 +16,8 @@ import {
 import { limitedReplies } from './reply-limit.ts';
 
 export interface StreamEvents {
+  /** The peer has accepted the stream. */
+  onReply?(): void;
   onData(payload: Buffer): void;
   /** The peer sends no more data. `isComplete` is false if it reset the stream, or if the connection closed. */
   onEnd(isComplete: boolean): void;
@@ -153,6 +155,7 @@ export class SpdyClient {
         if (frame.fin) this.#endStream(frame.stream, true);
         return;
       case 'syn-reply':
+        this.#streams.get(frame.stream)?.onReply?.();
         if (frame.fin) this.#endStream(frame.stream, true);
         return;
       case 'rst-stream':
