@@ -49,7 +49,8 @@ const scripts = {
 };
 
 beforeAll(async () => {
-  cpSync(path.resolve(__dirname, '../../../deploy/action'), at('checkout/deploy/action'), { recursive: true });
+  for (const name of ['deploy/action', 'deploy/images/nodejs.sha256'])
+    cpSync(path.resolve(__dirname, '../../..', name), at(`checkout/${name}`), { recursive: true });
   for (const [file, text] of Object.entries(scripts)) {
     mkdirSync(path.dirname(at(file)), { recursive: true });
     writeFileSync(at(file), text, { mode: 0o755 });
