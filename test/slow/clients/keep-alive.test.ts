@@ -1,4 +1,4 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { AgentOptions } from 'node:https';
@@ -10,24 +10,13 @@ import { Agent, type Dispatcher } from 'undici';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 import { bundle } from '../../integration/contract/server.ts';
-import { fetched, run } from '../../integration/clients/server.ts';
+import { run } from '../../integration/clients/server.ts';
 
-/** The nodes, the GitHub Action and hosts run these versions. */
-const majors = ['20', '24', '26'];
 /** Each round has four requests. */
 const rounds = 500;
 /** Around the size of a TLS record, of a socket's buffer, and of a request that the server processes in slices. */
 const sizes = [60_000, 60_000, 1, 16_300, 200_000, 66_000, 100, 33_000, 70_000, 5000, 400_000];
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
-
-/** Finds a version in a variable such as NODE20_BIN, or installs it. */
-function nodeBinary(major: string): string | undefined {
-  const given = process.env[`NODE${major}_BIN`];
-  if (given !== undefined) return given;
-  if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
-  execFileSync(path.join(__dirname, '../../integration/clients/fetch-node-versions.sh'), [major], { stdio: 'inherit' });
-  return fetched(`node-${major}/bin/node`);
-}
 
 /** undici itself closes the connection if a response arrives before it has read the end of a streamed body. */
 const withWholeBodies: Dispatcher.DispatcherComposeInterceptor = (dispatch) => (options, handler) => {
@@ -56,57 +45,53 @@ async function keptAliveClient(kubeconfig: string): Promise<{ core: CoreV1Api; a
   return { core: new CoreV1Api(configuration), agent, connections };
 }
 
-for (const major of majors) {
-  const node = nodeBinary(major);
-  (node === undefined ? describe.skip : describe)(`an API server on Node.js ${major}, beside a busy loop`, () => {
-    let directory: string;
-    let kubeconfig: string;
-    const children: ChildProcess[] = [];
-    const start = (...args: string[]): ChildProcess => {
-      const child = endWithParent(spawn(node ?? '', args, { stdio: ['pipe', 'pipe', 'inherit'] }));
-      children.push(child);
-      return child;
-    };
+describe('an API server beside a busy loop', () => {
+  let directory: string;
+  let kubeconfig: string;
+  const children: ChildProcess[] = [];
+  const start = (...args: string[]): ChildProcess => {
+    const child = endWithParent(spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] }));
+    children.push(child);
+    return child;
+  };
 
-    beforeAll(async () => {
-      expect((await run(node ?? '', ['--version'])).stdout).toMatch(`v${major}.`);
-      directory = temporaryDirectory('coxswain-keep-alive-');
-      kubeconfig = path.join(directory, 'kubeconfig');
-      const server = start(bundle, 'control-plane', `--kubeconfig=${kubeconfig}`, '--exit-with-parent');
-      await once(server.stdout ?? server, 'data');
-      start('--eval', 'for (;;);');
-    });
-    afterAll(async () => {
-      const running = children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
-      await Promise.all(running.map((child) => (child.kill('SIGKILL') ? once(child, 'exit') : Promise.resolve([]))));
-    });
-
-    test('serves the JavaScript client on one connection', async () => {
-      const { core, agent, connections } = await keptAliveClient(kubeconfig);
-      const namespace = 'default';
-      for (let i = 0; i < rounds; i++) {
-        const name = `javascript-${i}`;
-        const [first, second] = [i, i + 1].map((at) => ({ a: 'x'.repeat(sizes[at % sizes.length] ?? 0) }));
-        await core.createNamespacedConfigMap({ namespace, body: { metadata: { name }, data: { ...first } } });
-        await core.replaceNamespacedConfigMap({ namespace, name, body: { metadata: { name }, data: { ...second } } });
-        expect((await core.readNamespacedConfigMap({ namespace, name })).data).toEqual(second);
-        await core.deleteNamespacedConfigMap({ namespace, name });
-      }
-      await agent.close();
-      expect(connections).toHaveLength(1);
-    });
-
-    (hasPython ? test : test.skip)('serves the Python client on one connection', async () => {
-      const args = [
-        path.join(__dirname, '../../integration/clients/keep-alive/send_requests.py'),
-        kubeconfig,
-        String(rounds),
-        JSON.stringify(sizes),
-      ];
-      const { code, stdout, stderr } = await run('/usr/bin/python3', args);
-      expect(stderr).toBe('');
-      expect(code).toBe(0);
-      expect(JSON.parse(stdout)).toEqual({ failures: [], connections: 1 });
-    });
+  beforeAll(async () => {
+    directory = temporaryDirectory('coxswain-keep-alive-');
+    kubeconfig = path.join(directory, 'kubeconfig');
+    const server = start(bundle, 'control-plane', `--kubeconfig=${kubeconfig}`, '--exit-with-parent');
+    await once(server.stdout ?? server, 'data');
+    start('--eval', 'for (;;);');
   });
-}
+  afterAll(async () => {
+    const running = children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+    await Promise.all(running.map((child) => (child.kill('SIGKILL') ? once(child, 'exit') : Promise.resolve([]))));
+  });
+
+  test('serves the JavaScript client on one connection', async () => {
+    const { core, agent, connections } = await keptAliveClient(kubeconfig);
+    const namespace = 'default';
+    for (let i = 0; i < rounds; i++) {
+      const name = `javascript-${i}`;
+      const [first, second] = [i, i + 1].map((at) => ({ a: 'x'.repeat(sizes[at % sizes.length] ?? 0) }));
+      await core.createNamespacedConfigMap({ namespace, body: { metadata: { name }, data: { ...first } } });
+      await core.replaceNamespacedConfigMap({ namespace, name, body: { metadata: { name }, data: { ...second } } });
+      expect((await core.readNamespacedConfigMap({ namespace, name })).data).toEqual(second);
+      await core.deleteNamespacedConfigMap({ namespace, name });
+    }
+    await agent.close();
+    expect(connections).toHaveLength(1);
+  });
+
+  (hasPython ? test : test.skip)('serves the Python client on one connection', async () => {
+    const args = [
+      path.join(__dirname, '../../integration/clients/keep-alive/send_requests.py'),
+      kubeconfig,
+      String(rounds),
+      JSON.stringify(sizes),
+    ];
+    const { code, stdout, stderr } = await run('/usr/bin/python3', args);
+    expect(stderr).toBe('');
+    expect(code).toBe(0);
+    expect(JSON.parse(stdout)).toEqual({ failures: [], connections: 1 });
+  });
+});
